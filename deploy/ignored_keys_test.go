@@ -1,26 +1,21 @@
 package deploy
 
 import (
-	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"gossiprpc/internal/needs"
+	"gossiprpc/internal/testfile"
 )
 
 // The manual's commands write these files into the clone.
 func TestGitIgnoresKeys(t *testing.T) {
 	needs.Program(t, "git", "--version")
-	rules, err := os.ReadFile("../.gitignore")
-	if err != nil {
-		t.Fatal(err)
-	}
+	rules := testfile.Read(t, "../.gitignore")
 	clone := t.TempDir()
-	if err := os.WriteFile(filepath.Join(clone, ".gitignore"), rules, 0o600); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, filepath.Join(clone, ".gitignore"), rules)
 	git := func(args ...string) error {
 		return exec.CommandContext(t.Context(), "git", append([]string{"-C", clone}, args...)...).Run()
 	}

@@ -11,6 +11,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"gossiprpc/internal/testfile"
 )
 
 // synonyms has the words that pages and output avoid, by the word that they use instead. A node that was killed is
@@ -94,9 +96,6 @@ func TestWordsOfThePages(t *testing.T) {
 	for name, text := range pages(t) {
 		checkWords(t, name, text)
 	}
-	targets, err := os.ReadFile("../magefile.go")
-	if err != nil {
-		t.Fatal(err)
-	}
-	checkWords(t, "magefile.go", string(targets))
+	targets := testfile.Text(t, "../magefile.go")
+	checkWords(t, "magefile.go", targets)
 }

@@ -7,7 +7,6 @@ import (
 	"go/parser"
 	"go/token"
 	"io"
-	"os"
 	"os/exec"
 	"path"
 	"path/filepath"
@@ -18,6 +17,7 @@ import (
 	"testing"
 
 	"gossiprpc/internal/needs"
+	"gossiprpc/internal/testfile"
 )
 
 // This file has the rules for imports that ARCHITECTURE.md states. They do not apply to tests.
@@ -27,10 +27,7 @@ var folderRow = regexp.MustCompile("(?m)^\\| `([\\w./]+)` \\|")
 // folders returns the folders of the module. Each may import only those before it. README.md has those of the harness.
 func folders(t *testing.T) []string {
 	t.Helper()
-	page, err := os.ReadFile("README.md")
-	if err != nil {
-		t.Fatal(err)
-	}
+	page := testfile.Read(t, "README.md")
 	all := strings.Fields("internal gossipnode monitor provider deploy docs nodes")
 	for _, row := range folderRow.FindAllSubmatch(page, -1) {
 		all = append(all, path.Join("harness", string(row[1])))

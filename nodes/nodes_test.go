@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"golang.org/x/mod/modfile"
+
+	"gossiprpc/internal/testfile"
 )
 
 func TestBegin(t *testing.T) {
@@ -21,10 +23,7 @@ func TestBegin(t *testing.T) {
 		if len(paths) != 2 || filepath.Dir(paths[0]) != folder {
 			t.Fatalf("%s: %v, want a program and its command", language, paths)
 		}
-		command, err := os.ReadFile(filepath.Join(folder, "command"))
-		if err != nil {
-			t.Fatal(err)
-		}
+		command := testfile.Read(t, filepath.Join(folder, "command"))
 		program := strings.Fields(string(command))[1]
 		if !slices.Contains(paths, filepath.Join(folder, program)) {
 			t.Errorf("%s: the command starts %s, want one of %v", language, program, paths)
@@ -40,9 +39,7 @@ func TestBegin(t *testing.T) {
 func TestBeginKeepsFiles(t *testing.T) {
 	folder := t.TempDir()
 	mine := filepath.Join(folder, "node.py")
-	if err := os.WriteFile(mine, []byte("mine"), 0o644); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, mine, "mine")
 	if _, err := Begin("python", folder); err == nil || !strings.Contains(err.Error(), "node.py exists already") {
 		t.Errorf("%v, want an error about node.py", err)
 	}

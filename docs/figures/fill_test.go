@@ -18,6 +18,8 @@ import (
 	"testing/fstest"
 
 	diff "github.com/google/go-cmp/cmp"
+
+	"gossiprpc/internal/testfile"
 )
 
 var rewrite = flag.Bool("rewrite", false, "write the pages' tables from the CSV files")
@@ -206,11 +208,8 @@ func TestPages(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, page := range append(top, docs...) {
-		text, err := os.ReadFile(page)
-		if err != nil {
-			t.Fatal(err)
-		}
-		want := marked.ReplaceAllStringFunc(string(text), func(old string) string {
+		text := testfile.Text(t, page)
+		want := marked.ReplaceAllStringFunc(text, func(old string) string {
 			name := marked.FindStringSubmatch(old)[1]
 			if _, ok := tables[name]; !ok {
 				t.Fatalf("%s marks the table %s, which tables_test.go does not have", page, name)
@@ -225,14 +224,12 @@ func TestPages(t *testing.T) {
 		switch {
 		case strings.Contains(marked.ReplaceAllString(want, ""), "±") && filepath.Base(page) != "TUTORIAL.md":
 			t.Errorf("%s has a measured value (±) outside the marked tables", page)
-		case want == string(text):
+		case want == text:
 		case !*rewrite:
 			t.Errorf("%s differs from the CSV files; run go test ./docs/figures -rewrite (-page +files):\n%s",
-				page, diff.Diff(string(text), want))
+				page, diff.Diff(text, want))
 		default:
-			if err := os.WriteFile(page, []byte(want), 0o644); err != nil {
-				t.Fatal(err)
-			}
+			testfile.Write(t, page, want)
 		}
 	}
 	for name := range tables {
@@ -273,10 +270,7 @@ func TestEachFigureOnce(t *testing.T) {
 
 // TestFiles checks that each CSV file has a command and a table.
 func TestFiles(t *testing.T) {
-	script, err := os.ReadFile("measure.sh")
-	if err != nil {
-		t.Fatal(err)
-	}
+	script := testfile.Text(t, "measure.sh")
 	var used []string
 	for _, table := range tables {
 		for _, s := range slices.Concat(table.rows, table.columns) {
@@ -284,7 +278,7 @@ func TestFiles(t *testing.T) {
 		}
 	}
 	for name := range published(t) {
-		if !strings.Contains(string(script), "\n\t"+name+")\n") {
+		if !strings.Contains(script, "\n\t"+name+")\n") {
 			t.Errorf("measure.sh has no command for %s.csv", name)
 		}
 		if !slices.Contains(used, name) {

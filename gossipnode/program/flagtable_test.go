@@ -1,7 +1,6 @@
 package program
 
 import (
-	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -9,6 +8,7 @@ import (
 
 	"gossiprpc/internal/config"
 	"gossiprpc/internal/flagdoctest"
+	"gossiprpc/internal/testfile"
 )
 
 func TestFlagTable(t *testing.T) {
@@ -17,18 +17,13 @@ func TestFlagTable(t *testing.T) {
 
 // TestConfigFileOfTheManual checks that a node reads the example in CONFIGURATION.md without a warning.
 func TestConfigFileOfTheManual(t *testing.T) {
-	page, err := os.ReadFile("../../docs/CONFIGURATION.md")
-	if err != nil {
-		t.Fatal(err)
-	}
+	page := testfile.Read(t, "../../docs/CONFIGURATION.md")
 	example := regexp.MustCompile("(?s)```json\n(.*?)```").FindSubmatch(page)
 	if example == nil {
 		t.Fatal("the page has no JSON example")
 	}
 	file := filepath.Join(t.TempDir(), "node.json")
-	if err := os.WriteFile(file, example[1], 0o600); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, file, example[1])
 	var s settings
 	var printed strings.Builder
 	_, done := config.Parse(&s, "gossipnode", description, []string{"--config", file}, &printed, &printed, intervals)

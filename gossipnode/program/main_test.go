@@ -10,7 +10,6 @@ import (
 	"log/slog"
 	"net"
 	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -20,6 +19,7 @@ import (
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/machine"
 	"gossiprpc/internal/needs"
+	"gossiprpc/internal/testfile"
 	"gossiprpc/internal/wire"
 	"gossiprpc/internal/xmlrpc"
 )
@@ -94,11 +94,7 @@ func alone(t *testing.T, port int, more ...string) []string {
 
 func configFile(t *testing.T, text string) string {
 	t.Helper()
-	name := filepath.Join(t.TempDir(), "config.json")
-	if err := os.WriteFile(name, []byte(text), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	return name
+	return testfile.Temp(t, "config.json", text)
 }
 
 func TestConsole(t *testing.T) {

@@ -4,20 +4,18 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"os"
 	"strings"
 	"testing"
 
 	"gossiprpc/internal/admission"
 	"gossiprpc/internal/needs"
+	"gossiprpc/internal/testfile"
 )
 
 // Package harness/e2e/outputs has the other detectors and mistakes.
 func TestReadinessGivesTheReason(t *testing.T) {
 	t.Chdir(t.TempDir())
-	if err := os.WriteFile("other.key", []byte(admission.NewKey()), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, "other.key", admission.NewKey())
 	first := needs.Port(t)
 	seed, dark := fmt.Sprint("127.0.0.1:", first), needs.Address(t)
 	for _, c := range []struct {

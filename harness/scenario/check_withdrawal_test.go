@@ -3,7 +3,6 @@ package scenario
 import (
 	"fmt"
 	"math/rand/v2"
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -15,6 +14,7 @@ import (
 	"gossiprpc/harness/sim"
 	"gossiprpc/internal/consensus"
 	"gossiprpc/internal/needs"
+	"gossiprpc/internal/testfile"
 )
 
 const lateHeartbeat = "cluster 6 rr fail=5s; await settled; kill node5 node6; "
@@ -220,10 +220,7 @@ func TestAResumedObserverRevivesNoDeadNode(t *testing.T) {
 		script := fmt.Sprintf("cluster %s; await settled; restart monitor; sleep %dms; %s; sleep 15s; await dead node4",
 			cluster, delay, away)
 		out := inSim(t, uint64(i+1), script)
-		log, err := os.ReadFile(filepath.Join(out.Folder, "events.jsonl"))
-		if err != nil {
-			t.Fatal(err)
-		}
+		log := testfile.Read(t, filepath.Join(out.Folder, "events.jsonl"))
 		revived := regexp.MustCompile(`(?s)"node4"\],"event":"declared dead".*"node4"\],"event":"declared alive"`).Match(log)
 		if revived && !strings.Contains(away, "partition") || out.Verdict != harness.Pass {
 			t.Errorf("seed %d: %s\n%s %q; node4 was declared alive: %t", i+1, script, out.Verdict, out.Reasons, revived)

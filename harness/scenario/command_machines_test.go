@@ -3,7 +3,6 @@ package scenario
 import (
 	"context"
 	"errors"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -11,6 +10,7 @@ import (
 	"time"
 
 	"gossiprpc/harness"
+	"gossiprpc/internal/testfile"
 )
 
 // placedBackend starts clusters on several computers, which die as a whole.
@@ -138,10 +138,7 @@ func TestMachineOfANewNode(t *testing.T) {
 	if out.Verdict != harness.Pass {
 		t.Errorf("%s: %v", out.Verdict, out.Reasons)
 	}
-	events, err := os.ReadFile(filepath.Join(out.Folder, "events.jsonl"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	events := testfile.Read(t, filepath.Join(out.Folder, "events.jsonl"))
 	for _, want := range []string{`{"name":"machine3","nodes":["node3","node6"]}`, `{"name":"machine3","nodes":["node3","node6","node9"]}`} {
 		if !strings.Contains(string(events), want) {
 			t.Errorf("events.jsonl lacks %s:\n%s", want, events)

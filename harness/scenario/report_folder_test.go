@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"gossiprpc/harness"
+	"gossiprpc/internal/testfile"
 )
 
 // told is a Progress that keeps the events.
@@ -32,9 +33,7 @@ func TestARunWithoutAStorySaysSo(t *testing.T) {
 		if err := os.Mkdir(records, 0o755); err != nil {
 			t.Fatal(err)
 		}
-		if err := os.WriteFile(filepath.Join(records, "node1-1.rec"), []byte("something else"), 0o644); err != nil {
-			t.Fatal(err)
-		}
+		testfile.Write(t, filepath.Join(records, "node1-1.rec"), "something else")
 	}
 	out, err := Run(t.Context(), o, "mine.txt", []byte(begin+"expect alive others\n"))
 	if err != nil || out.Verdict != harness.Pass {

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -15,6 +14,7 @@ import (
 	"gossiprpc/harness/internal/replay/story"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/sim"
+	"gossiprpc/internal/testfile"
 )
 
 // toldLines keeps the progress lines of a run.
@@ -39,10 +39,7 @@ func runTold(t *testing.T, script string) (scenario.Outcome, []string) {
 // loggedAt returns the times of the lines of events.jsonl that have this event, and this text in their detail.
 func loggedAt(t *testing.T, out scenario.Outcome, event, detail string) (times []float64) {
 	t.Helper()
-	text, err := os.ReadFile(filepath.Join(out.Folder, "events.jsonl"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	text := testfile.Read(t, filepath.Join(out.Folder, "events.jsonl"))
 	for line := range bytes.Lines(text) {
 		var e story.LoggedEvent
 		if err := json.Unmarshal(line, &e); err != nil {

@@ -16,6 +16,7 @@ import (
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/sim"
 	"gossiprpc/internal/needs"
+	"gossiprpc/internal/testfile"
 )
 
 // nameForms has the forms of a name, each with the processes that it means among six nodes on four machines.
@@ -131,12 +132,9 @@ func compareForms(t *testing.T, usage string, at []int, form, processes string) 
 // eventsOf returns the events and metrics of a run, without the time of day and the text of the script's lines.
 func eventsOf(t *testing.T, out scenario.Outcome) string {
 	t.Helper()
-	events, err := os.ReadFile(filepath.Join(out.Folder, "events.jsonl"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	events := testfile.Text(t, filepath.Join(out.Folder, "events.jsonl"))
 	varying := regexp.MustCompile(`"(time|command|detail)":"[^"]*"`)
-	return varying.ReplaceAllString(string(events), "") + fmt.Sprint(out.Measures)
+	return varying.ReplaceAllString(events, "") + fmt.Sprint(out.Measures)
 }
 
 func TestLogNamesBothEndsOfACut(t *testing.T) {

@@ -18,6 +18,7 @@ import (
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/sim"
 	"gossiprpc/internal/needs"
+	"gossiprpc/internal/testfile"
 )
 
 // deaths lists the scripts about failures that are hard to detect, and about live nodes
@@ -152,10 +153,7 @@ func TestRepeatable(t *testing.T) {
 		}}
 		out := runScript(t, o, "demo.txt", text)
 		for _, name := range []string{"results.txt", "results.jsonl", "log.txt"} {
-			b, err := os.ReadFile(filepath.Join(out.Folder, name))
-			if err != nil {
-				t.Fatal(err)
-			}
+			b := testfile.Read(t, filepath.Join(out.Folder, name))
 			results[i] = append(results[i], b...)
 		}
 		cases, err := json.Marshal(out.Cases)

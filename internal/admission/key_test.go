@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"gossiprpc/internal/machine"
+	"gossiprpc/internal/testfile"
 	"gossiprpc/internal/wire"
 	"gossiprpc/internal/xmlrpc"
 )
@@ -67,9 +68,7 @@ func TestKeysAsPeopleSaveThem(t *testing.T) {
 
 func writeKeys(t *testing.T, file string, keys ...string) string {
 	t.Helper()
-	if err := os.WriteFile(file, []byte(strings.Join(keys, "\n")), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, file, strings.Join(keys, "\n"))
 	return file
 }
 

@@ -20,6 +20,7 @@ import (
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/machine"
 	"gossiprpc/internal/needs"
+	"gossiprpc/internal/testfile"
 	"gossiprpc/internal/wire"
 	"gossiprpc/internal/xmlrpc"
 )
@@ -312,13 +313,8 @@ func TestCertificatesWithAByteOrderMark(t *testing.T) {
 	l := newLab(t, []string{"node1", "node1"})
 	s := l.settings("node1", "node1")
 	for _, file := range []string{s.Cert, s.Key, s.CA} {
-		text, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if err := os.WriteFile(file, append([]byte("\ufeff"), text...), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		text := testfile.Read(t, file)
+		testfile.Write(t, file, append([]byte("\ufeff"), text...))
 	}
 	if _, err := New(s, slog.New(slog.DiscardHandler)); err != nil {
 		t.Error(err)

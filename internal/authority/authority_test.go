@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"gossiprpc/internal/authority"
+	"gossiprpc/internal/testfile"
 )
 
 func TestAnAuthorityGoesOn(t *testing.T) {
@@ -24,10 +25,7 @@ func TestAnAuthorityGoesOn(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	ca, err := os.ReadFile(filepath.Join(dir, authority.CAFile))
-	if err != nil {
-		t.Fatal(err)
-	}
+	ca := testfile.Read(t, filepath.Join(dir, authority.CAFile))
 	roots := x509.NewCertPool()
 	roots.AppendCertsFromPEM(ca)
 	for file, hosts := range map[string]string{"node1": "node1 gossip_node_3 10.0.0.7", "node2": "node2"} {
@@ -67,9 +65,7 @@ func TestNamesThatNoCertificateCanBeFor(t *testing.T) {
 		}
 	}
 	broken := t.TempDir()
-	if err := os.WriteFile(filepath.Join(broken, authority.CAFile), []byte("x"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, filepath.Join(broken, authority.CAFile), "x")
 	if _, err := authority.Open(broken); err == nil || !strings.Contains(err.Error(), "not a PEM file") {
 		t.Errorf("a broken authority: %v", err)
 	}

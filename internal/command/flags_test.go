@@ -2,7 +2,6 @@ package command
 
 import (
 	"fmt"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -10,6 +9,7 @@ import (
 	"github.com/alecthomas/kong"
 
 	"gossiprpc/internal/config"
+	"gossiprpc/internal/testfile"
 )
 
 // A process must not start open to everybody because of a slip in its config file.
@@ -18,9 +18,7 @@ func TestMisspeltAdmission(t *testing.T) {
 	try := func(wantRefused bool, names ...string) {
 		t.Helper()
 		text := fmt.Appendf(nil, `{"%s":"hidden"}`, strings.Join(names, `":"hidden","`))
-		if err := os.WriteFile(file, text, 0o600); err != nil {
-			t.Fatal(err)
-		}
+		testfile.Write(t, file, text)
 		var said strings.Builder
 		args := []string{"--config", file}
 		if wantRefused { // even with a key, which lets the security keys of other programs pass
@@ -61,10 +59,7 @@ func TestMisspeltAdmission(t *testing.T) {
 // parseFile reads a config file with these fields, and returns what the parser says.
 func parseFile(t *testing.T, fields string, args ...string) (f Flags, said string, refused bool) {
 	t.Helper()
-	file := filepath.Join(t.TempDir(), "config.json")
-	if err := os.WriteFile(file, []byte("{"+fields+"}"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	file := testfile.Temp(t, "config.json", "{"+fields+"}")
 	var out strings.Builder
 	_, refused = config.Parse(&f, "test", "", append(args, "--config", file), &out, &out)
 	return f, strings.ReplaceAll(out.String(), file, "FILE"), refused

@@ -3,7 +3,6 @@ package config
 import (
 	"bytes"
 	"log/slog"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -13,6 +12,7 @@ import (
 	"golang.org/x/text/encoding/unicode"
 
 	"gossiprpc/internal/needs"
+	"gossiprpc/internal/testfile"
 )
 
 type nodeFlags struct {
@@ -35,11 +35,7 @@ func parse(t *testing.T, args ...string) (nodeFlags, string, int, bool) {
 
 func writeFile(t *testing.T, text string) string {
 	t.Helper()
-	path := filepath.Join(t.TempDir(), "config.json")
-	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	return path
+	return testfile.Temp(t, "config.json", text)
 }
 
 func TestPrecedence(t *testing.T) {

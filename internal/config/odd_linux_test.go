@@ -6,6 +6,8 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+
+	"gossiprpc/internal/testfile"
 )
 
 // A path that is no config file must neither block the command nor fill its memory.
@@ -18,9 +20,7 @@ func TestOddConfigFiles(t *testing.T) {
 	if err := os.Symlink("/dev/zero", zero); err != nil {
 		t.Fatal(err)
 	}
-	if err := os.WriteFile(large, make([]byte, maxFile+1), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, large, make([]byte, maxFile+1))
 	for path, want := range map[string]string{
 		pipe:  "config file: " + pipe + " is a pipe, want a regular file",
 		zero:  "config file: " + zero + " is a device, want a regular file",

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"net"
 	"net/netip"
-	"os"
 	"path/filepath"
 	"strings"
 	"sync/atomic"
@@ -14,6 +13,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/miekg/dns"
+
+	"gossiprpc/internal/testfile"
 )
 
 // startDNS serves PTR records on loopback until the test ends, over UDP and TCP.
@@ -264,9 +265,7 @@ func TestParseServers(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "resolv.conf")
 	text := []byte("# made by the engine\nsearch x\nnameserver 127.0.0.11\n" +
 		"options ndots:0\nnameserver\tfe80::1\nnameserver\n")
-	if err := os.WriteFile(file, text, 0o644); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, file, text)
 	if d := cmp.Diff([]string{"127.0.0.11:53", "[fe80::1]:53"}, serversIn(file)); d != "" {
 		t.Error(d)
 	}

@@ -7,13 +7,13 @@ import (
 	"net/netip"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"slices"
 	"testing"
 
 	"gossiprpc/internal/names"
 	"gossiprpc/internal/names/namestest"
 	"gossiprpc/internal/needs"
+	"gossiprpc/internal/testfile"
 )
 
 // inSearchDomain runs the test again in a process whose search domain is lab.test. It reports whether this is that
@@ -23,10 +23,7 @@ func inSearchDomain(t *testing.T) bool {
 	if os.Getenv(variable) != "" {
 		return true
 	}
-	file := filepath.Join(t.TempDir(), "resolv.conf")
-	if err := os.WriteFile(file, []byte("nameserver 127.0.0.1\nsearch lab.test\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	file := testfile.Temp(t, "resolv.conf", "nameserver 127.0.0.1\nsearch lab.test\n")
 	unshare := []string{"--mount", "--map-root-user", "sh", "-ec", `mount --bind "$0" /etc/resolv.conf; "$@"`, file}
 	needs.Program(t, "unshare", unshare...)
 	cmd := exec.CommandContext(t.Context(), "unshare", append(unshare, os.Args[0], "-test.run=^"+t.Name()+"$")...)

@@ -2,18 +2,15 @@ package recording_test
 
 import (
 	"io"
-	"os"
 	"testing"
 
 	"gossiprpc/internal/recording"
+	"gossiprpc/internal/testfile"
 )
 
 // BenchmarkRecording reads the record of a node in a cluster of eight, and writes it again.
 func BenchmarkRecording(b *testing.B) {
-	file, err := os.ReadFile("../../harness/internal/replay/testdata/feff13d/single-rr-8/records/node1-1.rec")
-	if err != nil {
-		b.Fatal(err)
-	}
+	file := testfile.Read(b, "../../harness/internal/replay/testdata/feff13d/single-rr-8/records/node1-1.rec")
 	all, _, err := read(file)
 	if err != nil {
 		b.Fatal(err)

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"gossiprpc/internal/needs"
+	"gossiprpc/internal/testfile"
 )
 
 // listing returns the files of the working folder as name=contents.
@@ -36,9 +37,7 @@ func TestEarlierRecordsAreKept(t *testing.T) {
 			t.Chdir(t.TempDir())
 			for file := range strings.FieldsSeq(c.before) {
 				name, text, _ := strings.Cut(file, "=")
-				if err := os.WriteFile(name, []byte(text), 0o600); err != nil {
-					t.Fatal(err)
-				}
+				testfile.Write(t, name, text)
 			}
 			f, err := create("r")
 			if err != nil {

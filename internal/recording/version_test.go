@@ -3,7 +3,6 @@ package recording_test
 import (
 	"bytes"
 	"errors"
-	"os"
 	"reflect"
 	"strings"
 	"testing"
@@ -12,6 +11,7 @@ import (
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/machine"
 	"gossiprpc/internal/recording"
+	"gossiprpc/internal/testfile"
 )
 
 // echo replies with the answer of each call that has ended, and makes each call that it receives.
@@ -82,10 +82,7 @@ func TestARecordingIsWrittenAgainToTheByte(t *testing.T) {
 		e.Feed(r)
 	}
 	r.End(reader.End().Why)
-	file, err := os.ReadFile("testdata/version2.rec")
-	if err != nil {
-		t.Fatal(err)
-	}
+	file := testfile.Read(t, "testdata/version2.rec")
 	file[8] = 5 // this version only adds to version 2
 	if !bytes.Equal(again.Bytes(), file) {
 		t.Errorf("it is\n%q, was\n%q", again.Bytes(), file)
@@ -139,10 +136,7 @@ func TestVerdictsAreStoredBesideTheHash(t *testing.T) {
 
 func open(t *testing.T, name string) *recording.Reader {
 	t.Helper()
-	file, err := os.ReadFile("testdata/" + name + ".rec")
-	if err != nil {
-		t.Fatal(err)
-	}
+	file := testfile.Read(t, "testdata/"+name+".rec")
 	r, err := recording.NewReader(bytes.NewReader(file))
 	if err != nil {
 		t.Fatal(err)

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"gossiprpc/internal/regularfile"
+	"gossiprpc/internal/testfile"
 )
 
 // A pipe that is opened by mistake blocks until the test times out.
@@ -21,9 +22,7 @@ func TestOnlyRegularFilesAreOpened(t *testing.T) {
 	dir := t.TempDir()
 	in := func(name string) string { return filepath.Join(dir, name) }
 	plain, pipe, socket, zero, linked := in("plain"), in("pipe"), in("socket"), in("zero"), in("linked")
-	if err := os.WriteFile(plain, []byte("text"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, plain, "text")
 	if err := errors.Join(syscall.Mkfifo(pipe, 0o600), os.Symlink("/dev/zero", zero), os.Symlink(plain, linked)); err != nil {
 		t.Fatal(err)
 	}

@@ -2,7 +2,6 @@ package wire
 
 import (
 	"errors"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -11,17 +10,14 @@ import (
 
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/machine"
+	"gossiprpc/internal/testfile"
 	"gossiprpc/internal/xmlrpc"
 	"gossiprpc/internal/xmlrpc/xmlrpctest"
 )
 
 func capture(t *testing.T, name string) []byte {
 	t.Helper()
-	b, err := os.ReadFile(filepath.Join("testdata", name))
-	if err != nil {
-		t.Fatal(err)
-	}
-	return b
+	return testfile.Read(t, filepath.Join("testdata", name))
 }
 
 func captured(t *testing.T, call string) (method string, args []xmlrpc.Value) {

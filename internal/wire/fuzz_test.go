@@ -6,10 +6,10 @@ import (
 	"maps"
 	"net/http"
 	"net/http/httptest"
-	"os"
 	"path/filepath"
 	"testing"
 
+	"gossiprpc/internal/testfile"
 	"gossiprpc/internal/xmlrpc"
 )
 
@@ -21,10 +21,7 @@ func FuzzServer(f *testing.F) {
 		f.Fatal("no captures: ", err)
 	}
 	for _, file := range files {
-		document, err := os.ReadFile(file)
-		if err != nil {
-			f.Fatal(err)
-		}
+		document := testfile.Read(f, file)
 		f.Add(document, false)
 		f.Add(document[:len(document)/2], false)
 	}

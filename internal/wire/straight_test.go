@@ -8,7 +8,6 @@ import (
 	"math/rand/v2"
 	"net/http"
 	"net/http/httptest"
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -24,6 +23,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 	kolo "github.com/kolo/xmlrpc"
 	"pgregory.net/rapid"
+
+	"gossiprpc/internal/testfile"
 )
 
 // Documents are read in two ways: directly from their bytes, or after parsing into Values. The
@@ -112,10 +113,7 @@ func TestCapturesAreReadStraight(t *testing.T) {
 	}
 	questions := 0
 	for _, file := range files {
-		document, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
-		}
+		document := testfile.Read(t, file)
 		if bytes.Contains(document, []byte("<params>\n</params>")) {
 			questions++ // calls without arguments are not read directly
 			continue

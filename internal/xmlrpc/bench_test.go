@@ -2,12 +2,13 @@ package xmlrpc_test
 
 import (
 	"fmt"
-	"os"
 	"testing"
 
 	"gossiprpc/internal/xmlrpc"
 
 	kolo "github.com/kolo/xmlrpc"
+
+	"gossiprpc/internal/testfile"
 )
 
 // gossip32 is a receiveGossip call with the digests of 32 nodes.
@@ -70,10 +71,7 @@ func BenchmarkWriteGossip32(b *testing.B) {
 }
 
 func BenchmarkReadStateMap(b *testing.B) {
-	document, err := os.ReadFile("../wire/testdata/monitor.sendEpStateMap.call.xml")
-	if err != nil {
-		b.Fatal(err)
-	}
+	document := testfile.Read(b, "../wire/testdata/monitor.sendEpStateMap.call.xml")
 	b.SetBytes(int64(len(document)))
 	b.ReportAllocs()
 	for b.Loop() {

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"errors"
 	"math"
-	"os"
 	"path/filepath"
 	"runtime"
 	"strings"
@@ -15,6 +14,8 @@ import (
 	"gossiprpc/internal/xmlrpc/xmlrpctest"
 
 	"pgregory.net/rapid"
+
+	"gossiprpc/internal/testfile"
 )
 
 func TestWhatIsWrittenIsRead(t *testing.T) {
@@ -103,10 +104,7 @@ func TestCapturesOfTheOriginal(t *testing.T) {
 		t.Fatalf("%d captures, %v", len(files), err)
 	}
 	for _, file := range files {
-		document, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
-		}
+		document := testfile.Read(t, file)
 		var again []byte
 		if strings.HasSuffix(file, ".call.xml") {
 			method, args, err := xmlrpc.ParseCall(document, xmlrpc.DefaultLimits())

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"net"
 	"net/netip"
-	"os"
 	"runtime"
 	"strconv"
 	"strings"
@@ -15,6 +14,7 @@ import (
 	"time"
 
 	"gossiprpc/internal/needs"
+	"gossiprpc/internal/testfile"
 	"gossiprpc/internal/xmlrpc"
 )
 
@@ -74,17 +74,14 @@ func TestSilentFirstAddress(t *testing.T) {
 // dialing reports whether the kernel is still trying to connect to hostport.
 func dialing(t *testing.T, hostport string) bool {
 	t.Helper()
-	table, err := os.ReadFile("/proc/net/tcp")
-	if err != nil {
-		t.Fatal(err)
-	}
+	table := testfile.Text(t, "/proc/net/tcp")
 	_, text, _ := net.SplitHostPort(hostport)
 	port, err := strconv.Atoi(text)
 	if err != nil {
 		t.Fatal(err)
 	}
 	const synSent = "02"
-	for line := range strings.Lines(string(table)) {
+	for line := range strings.Lines(table) {
 		fields := strings.Fields(line)
 		if len(fields) > 3 && strings.HasSuffix(fields[2], fmt.Sprintf(":%04X", port)) && fields[3] == synSent {
 			return true

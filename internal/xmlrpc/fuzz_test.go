@@ -2,7 +2,6 @@ package xmlrpc_test
 
 import (
 	"errors"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -10,6 +9,8 @@ import (
 	"gossiprpc/internal/xmlrpc"
 
 	kolo "github.com/kolo/xmlrpc"
+
+	"gossiprpc/internal/testfile"
 )
 
 // seeds adds captured documents of the original, documents written by kolo, and cases from the
@@ -20,10 +21,7 @@ func seeds(f *testing.F, suffix string) {
 		f.Fatal("no captures: ", err)
 	}
 	for _, file := range files {
-		document, err := os.ReadFile(file)
-		if err != nil {
-			f.Fatal(err)
-		}
+		document := testfile.Read(f, file)
 		f.Add(document)
 	}
 	for _, arg := range []any{1, true, 1.5, "a&b", []any{"x", 2}, map[string]any{"k": []any{1}}, kolo.Base64("AQID")} {

@@ -7,13 +7,13 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 	"time"
 
 	"gossiprpc/internal/gossip"
+	"gossiprpc/internal/testfile"
 	"gossiprpc/internal/wire"
 	"gossiprpc/internal/xmlrpc"
 	"gossiprpc/monitor/dashboard"
@@ -63,9 +63,7 @@ func TestResultList(t *testing.T) {
 	wide := strings.Join(strings.Split(first+"\r\n", ""), "\x00")
 	// An editor has saved the first result, and the monitor has appended the others.
 	for _, saved := range []string{first, "\ufeff" + first, "\xff\xfe" + wide + "\x00", "\xfe\xff\x00" + wide} {
-		if err := os.WriteFile(records, []byte(saved+"\n{\"case\":2}\n{\"ca"), 0o644); err != nil {
-			t.Fatal(err)
-		}
+		testfile.Write(t, records, saved+"\n{\"case\":2}\n{\"ca")
 		_, _, body = get(t, page.URL+"/api/v1/results")
 		holds(t, body, `{"results":[{"case":1},{"case":2}],"text":""}`)
 	}

@@ -5,12 +5,12 @@ import (
 	"io"
 	"net"
 	"net/http"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"gossiprpc/internal/needs"
+	"gossiprpc/internal/testfile"
 )
 
 // get requests url from a local address on loopback.
@@ -45,9 +45,7 @@ func TestOnlyAllowedNetworksReachMonitorAndPage(t *testing.T) {
 	if text, err := get(t, "127.0.0.2", "http://"+web+"/fault_vector"); err != nil || text != "[]" {
 		t.Errorf("the page says %q, %v", text, err)
 	}
-	if err := os.WriteFile(filepath.Join(p.folder, "results.txt"), []byte("<1>\n2\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, filepath.Join(p.folder, "results.txt"), "<1>\n2\n")
 	if text, err := get(t, "127.0.0.2", "http://"+web+"/results"); err != nil || text != "&lt;1&gt;<br>2<br>" {
 		t.Errorf("the page says %q of the results, %v", text, err)
 	}

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"gossiprpc/internal/needs"
+	"gossiprpc/internal/testfile"
 )
 
 func TestAResultBeginsInANewLine(t *testing.T) {
@@ -19,9 +20,7 @@ func TestAResultBeginsInANewLine(t *testing.T) {
 			page := "127.0.0.1:" + strconv.Itoa(needs.Port(t))
 			p := startQuickMonitor(t, "--web", page)
 			for file, text := range map[string]string{"results.jsonl": `{"case":2}`, "results.txt": "cluster: 8"} {
-				if err := os.WriteFile(filepath.Join(p.folder, file), []byte(text+end), 0o600); err != nil {
-					t.Fatal(err)
-				}
+				testfile.Write(t, filepath.Join(p.folder, file), text+end)
 			}
 			p.typed(t, "1")
 			p.stdout.await(t, "running")

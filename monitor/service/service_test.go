@@ -22,6 +22,7 @@ import (
 	"gossiprpc/internal/host"
 	"gossiprpc/internal/machine"
 	"gossiprpc/internal/needs"
+	"gossiprpc/internal/testfile"
 	"gossiprpc/internal/wire"
 	"gossiprpc/internal/xmlrpc"
 	"gossiprpc/monitor/core"
@@ -187,8 +188,7 @@ func TestCaseFromMenuToFiles(t *testing.T) {
 		if err != nil || !strings.Contains(text, want) {
 			t.Errorf("results.txt holds %q, %v, want %q", text, err, want)
 		}
-		line, err := os.ReadFile(filepath.Join(r.folder, "results.jsonl"))
-		must(t, err)
+		line := testfile.Read(t, filepath.Join(r.folder, "results.jsonl"))
 		var object map[string]any
 		err = json.Unmarshal(line, &object)
 		if err != nil || object["seconds"] != 10.0 || object["protocol"] != "scrr" || object["bytes"] != 345.0 {

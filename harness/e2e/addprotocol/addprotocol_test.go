@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"gossiprpc/internal/needs"
+	"gossiprpc/internal/testfile"
 )
 
 // TestPage carries out all steps of the page, in order.
@@ -20,10 +21,7 @@ func TestPage(t *testing.T) {
 		t.Skip("needs a Unix shell and signals")
 	}
 	needs.Minutes(t)
-	page, err := os.ReadFile("../../../docs/CONTRIBUTING.md")
-	if err != nil {
-		t.Fatal(err)
-	}
+	page := testfile.Read(t, "../../../docs/CONTRIBUTING.md")
 	blocks := readBlocks(string(page))
 	if len(blocks) < 6 {
 		t.Fatalf("the page has %d blocks", len(blocks))
@@ -169,10 +167,7 @@ func TestBlocks(t *testing.T) {
 	if got := strings.Join(outcome, ", "); got != "2 true, 6 false, 10 false" {
 		t.Errorf("blocks by line, and whether they went well: %s", got)
 	}
-	path := filepath.Join(t.TempDir(), "a.txt")
-	if err := os.WriteFile(path, []byte("one\ntwo\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	path := testfile.Temp(t, "a.txt", "one\ntwo\n")
 	if err := change(path, "-three\n+four\n"); err == nil {
 		t.Error("a line that is not there was replaced")
 	}

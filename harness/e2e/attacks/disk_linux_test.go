@@ -15,6 +15,7 @@ import (
 
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/needs"
+	"gossiprpc/internal/testfile"
 	"gossiprpc/internal/wire"
 	"gossiprpc/internal/xmlrpc"
 )
@@ -82,9 +83,7 @@ func inMemory(t *testing.T, dir string) {
 func onDisk(t *testing.T, dir string) {
 	t.Helper()
 	image := filepath.Join(t.TempDir(), "disk")
-	if err := os.WriteFile(image, make([]byte, 4<<20), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, image, make([]byte, 4<<20))
 	run(t, "mkfs.ext4", "-q", image)
 	run(t, "mount", "-o", "loop", image, dir)
 	unmountAfter(t, dir)

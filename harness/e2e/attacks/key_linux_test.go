@@ -18,6 +18,7 @@ import (
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/machine"
 	"gossiprpc/internal/needs"
+	"gossiprpc/internal/testfile"
 	"gossiprpc/internal/wire"
 	"gossiprpc/internal/xmlrpc"
 )
@@ -81,15 +82,6 @@ func tap(l net.Listener, capture io.Writer, copying *sync.WaitGroup) {
 		copying.Go(func() { pass(server, caller) })
 		copying.Go(func() { pass(caller, server) })
 	}
-}
-
-func textOf(t *testing.T, file string) string {
-	t.Helper()
-	text, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return string(text)
 }
 
 func until(t *testing.T, what string, holds func() bool) {
@@ -167,7 +159,7 @@ var plainWords = []string{"acceptSyn", "receiveGossip", "setMapping", "methodRes
 func TestTheTapReadsAnOpenCluster(t *testing.T) {
 	c := startTapped(t, "")
 	for _, word := range plainWords {
-		until(t, "the capture has "+word, func() bool { return strings.Contains(textOf(t, c.capture.Name()), word) })
+		until(t, "the capture has "+word, func() bool { return strings.Contains(testfile.Text(t, c.capture.Name()), word) })
 	}
 }
 
@@ -175,9 +167,7 @@ func TestTheTapReadsAnOpenCluster(t *testing.T) {
 func TestAChangeOfTheKey(t *testing.T) {
 	old, next, file := admission.NewKey(), admission.NewKey(), filepath.Join(t.TempDir(), "cluster.key")
 	write := func(keys ...string) {
-		if err := os.WriteFile(file, []byte(strings.Join(keys, "\n")), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		testfile.Write(t, file, strings.Join(keys, "\n"))
 	}
 	write(old)
 	c := startTapped(t, "", "--key-file", file)
@@ -205,14 +195,14 @@ func TestAChangeOfTheKey(t *testing.T) {
 	c.await(t, next, 1)
 	var verdicts []string
 	until(t, "the monitor prints its verdict", func() bool {
-		lines := strings.Split(textOf(t, c.monitor.stdout), "\n")
+		lines := strings.Split(testfile.Text(t, c.monitor.stdout), "\n")
 		verdicts = slices.DeleteFunc(lines, func(line string) bool { return !strings.Contains(line, "failed") })
 		return len(verdicts) > 0
 	})
 	if len(verdicts) != 1 || !strings.Contains(verdicts[0], c.nodes[2].address) {
 		t.Errorf("the monitor said %q, want only the death of %s", verdicts, c.nodes[2].address)
 	}
-	traffic := textOf(t, c.capture.Name())
+	traffic := testfile.Text(t, c.capture.Name())
 	for _, word := range append(plainWords, old, next) {
 		if len(traffic) < 100<<10 || strings.Contains(traffic, word) {
 			t.Errorf("a capture of %d bytes: want a long one without %q", len(traffic), word)

@@ -21,6 +21,7 @@ import (
 
 	"gossiprpc/harness/internal/backend/local"
 	"gossiprpc/internal/needs"
+	"gossiprpc/internal/testfile"
 	"gossiprpc/internal/xmlrpc"
 )
 
@@ -121,11 +122,8 @@ func start(t *testing.T, shell, program string, args ...string) process {
 // peak returns the peak memory of the process in bytes, as counted by the kernel.
 func (p process) peak(t *testing.T) int64 {
 	t.Helper()
-	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", p.pid))
-	if err != nil {
-		t.Fatal(err)
-	}
-	for line := range strings.Lines(string(text)) {
+	text := testfile.Text(t, fmt.Sprintf("/proc/%d/status", p.pid))
+	for line := range strings.Lines(text) {
 		if words := strings.Fields(line); len(words) == 3 && words[0] == "VmHWM:" {
 			kb, err := strconv.ParseInt(words[1], 10, 64)
 			if err != nil {

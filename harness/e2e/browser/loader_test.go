@@ -7,11 +7,12 @@ import (
 	"net/http/httptest"
 	"net/http/httputil"
 	"net/url"
-	"os"
 	"path/filepath"
 	"strings"
 	"sync/atomic"
 	"testing"
+
+	"gossiprpc/internal/testfile"
 )
 
 // losingProxy serves a page, but aborts the requests for one file during the first loads. It counts the loads.
@@ -50,8 +51,7 @@ func recoversFromLostFiles(ctx context.Context, t *testing.T, page string) {
 // filesOfTheHost serves a site as a web host does that adds its own scripts to each page. The page's policy blocks the
 // script of another origin, and the other one is missing.
 func filesOfTheHost(ctx context.Context, t *testing.T, site string) {
-	page, err := os.ReadFile(filepath.Join(site, "index.html"))
-	must(t, err)
+	page := testfile.Read(t, filepath.Join(site, "index.html"))
 	other := httptest.NewServer(http.NotFoundHandler())
 	t.Cleanup(other.Close)
 	added := `<script src="` + other.URL + `/count.js"></script><script src="/host/count.js"></script></body>`

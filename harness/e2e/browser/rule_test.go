@@ -4,11 +4,12 @@ import (
 	"context"
 	"fmt"
 	"net/url"
-	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
+
+	"gossiprpc/internal/testfile"
 )
 
 // doubled would take 2^100 steps if a name were calculated anew at each use.
@@ -29,9 +30,7 @@ func writeRule(ctx context.Context, t *testing.T, rule string) string {
 func teachersRule(t *testing.T) string {
 	t.Helper()
 	must(t, errTeaching)
-	manual, err := os.ReadFile(teaching)
-	must(t, err)
-	rule := regexp.MustCompile(`(?m)^silence > .*`).Find(manual)
+	rule := regexp.MustCompile(`(?m)^silence > .*`).Find(testfile.Read(t, teaching))
 	if rule == nil {
 		t.Fatalf("%s has no rule", teaching)
 	}

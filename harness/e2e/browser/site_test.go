@@ -17,6 +17,7 @@ import (
 
 	"gossiprpc/harness/internal/lab/server"
 	"gossiprpc/internal/needs"
+	"gossiprpc/internal/testfile"
 )
 
 // TestSite finds a dead node in a simulation. The site is served from a subfolder of a plain file
@@ -29,8 +30,7 @@ func TestSite(t *testing.T) {
 	site := filepath.Join(root, "some", "where")
 	t.Chdir(root) // outside the checkout, as after go install
 	must(t, server.Site(ctx, site))
-	simulator, err := os.ReadFile(filepath.Join(site, "sim.wasm"))
-	must(t, err)
+	simulator := testfile.Read(t, filepath.Join(site, "sim.wasm"))
 	// Every visitor downloads this file. The script engine takes 2 MB.
 	if mib := float64(len(simulator)) / (1 << 20); mib > 12.5 {
 		t.Errorf("sim.wasm has %.1f MiB, want 12.5 at most: what does it import? net/http alone adds 1.5 MiB", mib)

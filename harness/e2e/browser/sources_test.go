@@ -16,6 +16,7 @@ import (
 	"gossiprpc/harness/internal/replay"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/sim"
+	"gossiprpc/internal/testfile"
 	"gossiprpc/internal/viewer"
 )
 
@@ -101,8 +102,7 @@ func keptCluster(ctx context.Context, t *testing.T, _ *simulated) {
 func pythonNodesAreMarked(ctx context.Context, t *testing.T, _ *simulated) {
 	run := tapScript(t, 0, "cluster 4 brr\nawait settled\nkill node4\nawait dead node4\n")
 	path := filepath.Join(run.folder, "events.jsonl")
-	diary, err := os.ReadFile(path)
-	must(t, err)
+	diary := testfile.Read(t, path)
 	diary = bytes.Replace(diary, []byte(`"addresses":`), []byte(`"python":["node2","node3"],"addresses":`), 1)
 	must(t, os.WriteFile(path, diary, 0o644))
 	_, story := run.without(t, "records/node[23]-*")

@@ -3,7 +3,6 @@ package byhand
 import (
 	"cmp"
 	"context"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
@@ -12,6 +11,7 @@ import (
 	"testing"
 
 	"gossiprpc/internal/needs"
+	"gossiprpc/internal/testfile"
 )
 
 // foreignImage is an image without the program gossipnode.
@@ -29,16 +29,11 @@ func newCheckout(t *testing.T) checkout {
 		"foreign.yml": "services: {node2: {image: " + foreignImage + "}}\n",
 	}
 	for _, name := range []string{"docker-compose.yml", "docker-compose.auto.yml", ".env"} {
-		text, err := os.ReadFile(filepath.Join("../../..", name))
-		if err != nil {
-			t.Fatal(err)
-		}
-		files[name] = string(text)
+		text := testfile.Text(t, filepath.Join("../../..", name))
+		files[name] = text
 	}
 	for name, text := range files {
-		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		testfile.Write(t, filepath.Join(dir, name), text)
 	}
 	return checkout(dir)
 }

@@ -5,7 +5,6 @@ package byhand
 import (
 	"context"
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -15,6 +14,7 @@ import (
 	"gossiprpc/harness/internal/backend/live"
 	"gossiprpc/harness/internal/support/tools"
 	"gossiprpc/internal/admission"
+	"gossiprpc/internal/testfile"
 )
 
 const (
@@ -52,9 +52,7 @@ type operator struct {
 func operate(t *testing.T, d deployment) {
 	t.Helper()
 	key := filepath.Join(t.TempDir(), "cluster.key")
-	if err := os.WriteFile(key, []byte(admission.NewKey()), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, key, admission.NewKey())
 	d.env = append(d.env, "KEY="+key)
 	o := operator{t, d}
 	t.Cleanup(func() {

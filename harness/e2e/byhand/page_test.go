@@ -2,12 +2,13 @@ package byhand
 
 import (
 	"fmt"
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
+
+	"gossiprpc/internal/testfile"
 )
 
 // step is one instruction of the page: something to type or to expect.
@@ -132,11 +133,7 @@ const (
 
 func read(t *testing.T, file string) string {
 	t.Helper()
-	text, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return strings.ReplaceAll(string(text), "\r\n", "\n")
+	return strings.ReplaceAll(testfile.Text(t, file), "\r\n", "\n")
 }
 
 func stepsOf(t *testing.T, file string) []step {

@@ -22,6 +22,7 @@ import (
 	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/internal/needs"
+	"gossiprpc/internal/testfile"
 )
 
 var rewrite = flag.Bool("rewrite", false, "measure all answers, and write them to the lessons and to TUTORIAL.md")
@@ -79,8 +80,7 @@ func checkAnswers(t *testing.T, l tutorial.Lesson) {
 // measureAnew replaces the answers in a lesson's file, and returns the new lesson.
 func measureAnew(t *testing.T, l tutorial.Lesson) tutorial.Lesson {
 	const section = "-- answers --\n"
-	text, err := os.ReadFile(lessons + l.File)
-	must(t, err)
+	text := testfile.Read(t, lessons+l.File)
 	text, _, _ = bytes.Cut(text, []byte(section))
 	text = append(text, section...)
 	for i, v := range l.Variants {
@@ -96,7 +96,7 @@ func measureAnew(t *testing.T, l tutorial.Lesson) tutorial.Lesson {
 			text = fmt.Appendf(text, "nodes: %s\n", strings.Join(runs[0].nodes[l.Measures[0]], " "))
 		}
 	}
-	l, err = tutorial.Parse(l.File, text)
+	l, err := tutorial.Parse(l.File, text)
 	must(t, err)
 	must(t, os.WriteFile(lessons+l.File, text, 0o644))
 	return l

@@ -9,6 +9,7 @@ import (
 	"text/template"
 
 	"gossiprpc/docs/tutorial"
+	"gossiprpc/internal/testfile"
 )
 
 // checkManual checks that TUTORIAL.md is what the lessons say. With -rewrite it writes the file.
@@ -24,9 +25,8 @@ func checkManual(t *testing.T, lessons []tutorial.Lesson) {
 	if *rewrite {
 		must(t, os.WriteFile(file, []byte(want.String()), 0o644))
 	}
-	got, err := os.ReadFile(file)
-	must(t, err)
-	if string(got) != want.String() {
+	got := testfile.Text(t, file)
+	if got != want.String() {
 		t.Errorf("%s differs from the lessons; %s", file, outdated)
 	}
 }

@@ -13,6 +13,7 @@ import (
 
 	"gossiprpc/harness/internal/backend/local"
 	"gossiprpc/internal/needs"
+	"gossiprpc/internal/testfile"
 )
 
 // patience is a time limit that allows for a very busy machine.
@@ -55,9 +56,7 @@ func newNetwork(t *testing.T, dual bool) *network {
 
 func (n *network) write(name, text string) {
 	n.t.Helper()
-	if err := os.WriteFile(filepath.Join(n.folder, name), []byte(text), 0o600); err != nil {
-		n.t.Fatal(err)
-	}
+	testfile.Write(n.t, filepath.Join(n.folder, name), text)
 }
 
 // start makes a machine, and runs a shell command on it until the test ends.

@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"gossiprpc/internal/needs"
+	"gossiprpc/internal/testfile"
 )
 
 const top = "../../.."
@@ -39,12 +40,9 @@ func editedSources(t *testing.T) map[string]string {
 	sources := map[string]string{}
 	for _, m := range mistakes {
 		if sources[m.file] == "" {
-			text, err := os.ReadFile(filepath.Join(top, m.file))
-			if err != nil {
-				t.Fatal(err)
-			}
+			text := testfile.Text(t, filepath.Join(top, m.file))
 			folder := filepath.Dir(m.file)
-			sources[m.file] = string(text)
+			sources[m.file] = text
 			sources[filepath.Join(folder, "switches.go")] = fmt.Sprintf(switches, filepath.Base(folder))
 		}
 		for _, e := range m.edits {
@@ -64,9 +62,7 @@ func build(t *testing.T) string {
 	dir := t.TempDir()
 	write := func(name string, text []byte) string {
 		path := filepath.Join(dir, name)
-		if err := os.WriteFile(path, text, 0o644); err != nil {
-			t.Fatal(err)
-		}
+		testfile.Write(t, path, text)
 		return path
 	}
 	replaced := map[string]string{}
@@ -93,9 +89,7 @@ func scenario(t *testing.T, program, script, mistake, seed string) (int, string)
 	dir, name := t.TempDir(), "all"
 	if script != "" {
 		name = filepath.Join(dir, "script.txt")
-		if err := os.WriteFile(name, []byte(strings.ReplaceAll(script, "; ", "\n")), 0o644); err != nil {
-			t.Fatal(err)
-		}
+		testfile.Write(t, name, strings.ReplaceAll(script, "; ", "\n"))
 	}
 	cmd := exec.CommandContext(t.Context(), program, "scenario", name, "--backend", "sim", "--seed", seed)
 	cmd.Dir, cmd.Env = dir, append(os.Environ(), "PLANTED_BUG="+mistake)

@@ -12,6 +12,7 @@ import (
 
 	"gossiprpc/harness/internal/backend/local"
 	"gossiprpc/internal/needs"
+	"gossiprpc/internal/testfile"
 )
 
 // ownModule builds a program in testdata as a module of its own, and returns its path.
@@ -25,18 +26,13 @@ func ownModule(t *testing.T, name string) string {
 	if err := os.CopyFS(module, os.DirFS(filepath.Join("testdata", name))); err != nil {
 		t.Fatal(err)
 	}
-	sums, err := os.ReadFile(filepath.Join(root, "go.sum"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	sums := testfile.Text(t, filepath.Join(root, "go.sum"))
 	own, _, _ := strings.Cut(reflect.TypeFor[local.Backend]().PkgPath(), "/harness/") // path of this module
 	for name, text := range map[string]string{
 		"go.mod": "module example.org/" + name + "\n\ngo 1.27.0\n\nrequire " + own + " v0.0.0\n\nreplace " + own + " => " + root + "\n",
-		"go.sum": string(sums),
+		"go.sum": sums,
 	} {
-		if err := os.WriteFile(filepath.Join(module, name), []byte(text), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		testfile.Write(t, filepath.Join(module, name), text)
 	}
 	command := exec.CommandContext(t.Context(), "go", "build", "-mod=mod", "-o", "own.exe", ".")
 	command.Dir = module

@@ -2,21 +2,17 @@ package promises
 
 import (
 	"log/slog"
-	"os"
 	"strings"
 	"testing"
 
 	"gossiprpc/internal/command"
+	"gossiprpc/internal/testfile"
 	"gossiprpc/internal/textfile"
 )
 
 func read(t *testing.T, file string) string {
 	t.Helper()
-	text, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return string(textfile.Decode(text))
+	return string(textfile.Decode(testfile.Read(t, file)))
 }
 
 // storedPlan runs a chaos plan of version 2 to its last line.

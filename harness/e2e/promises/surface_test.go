@@ -6,7 +6,6 @@ import (
 	"context"
 	"net"
 	"net/http"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
@@ -18,6 +17,7 @@ import (
 
 	"gossiprpc/harness/internal/backend/local"
 	"gossiprpc/internal/needs"
+	"gossiprpc/internal/testfile"
 	"gossiprpc/internal/xmlrpc"
 )
 
@@ -134,10 +134,7 @@ func TestRoutesAndMethods(t *testing.T) {
 		at[name] = needs.Address(t)
 	}
 	start(t, program(folder, "provider"), []string{at["provider"]}, "--port", port(at["provider"]), "--version", "scrr")
-	results := filepath.Join(t.TempDir(), "results.txt")
-	if err := os.WriteFile(results, []byte("\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	results := testfile.Temp(t, "results.txt", "\n")
 	start(t, program(folder, "monitor"), []string{at["monitor"], at["web"], at["metrics"]}, "--port", port(at["monitor"]),
 		"--provider", at["provider"], "--web", at["web"], "--metrics", at["metrics"], "--results", results)
 	start(t, program(folder, "gossipnode"), []string{at["gossipnode"]}, "--port", port(at["gossipnode"]),

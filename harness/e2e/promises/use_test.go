@@ -14,6 +14,7 @@ import (
 
 	"gossiprpc/harness/scenario"
 	"gossiprpc/internal/needs"
+	"gossiprpc/internal/testfile"
 )
 
 func scripts(t *testing.T) []txtar.File {
@@ -50,9 +51,7 @@ func everyWord(t *testing.T, gossiprpc string) {
 	t.Chdir(t.TempDir())
 	for _, script := range all {
 		backend, file := path.Split(script.Name)
-		if err := os.WriteFile(file, script.Data, 0o600); err != nil {
-			t.Fatal(err)
-		}
+		testfile.Write(t, file, script.Data)
 		for _, command := range []string{"scenario", "measure --repeat 1"} {
 			t.Run(script.Name+" "+command, func(t *testing.T) {
 				if command += " --backend " + path.Clean(backend); backend != "sim/" {
@@ -142,9 +141,7 @@ func everyCommand(t *testing.T, gossiprpc string) {
 		} else if source, moved := movedScripts[file[1]]; moved {
 			text = read(t, source)
 		}
-		if err := os.WriteFile(filepath.Join(folder, file[1]), []byte(text), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		testfile.Write(t, filepath.Join(folder, file[1]), text)
 	}
 	for _, name := range []string{"tutorial", "figures"} {
 		if err := os.CopyFS(filepath.Join(folder, "docs", name), os.DirFS("../../../docs/"+name)); err != nil {

@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"gossiprpc/internal/needs"
+	"gossiprpc/internal/testfile"
 )
 
 const root = "../../.."
@@ -39,12 +40,9 @@ var (
 // commands, one of the kind "console" has output too, and one of the kind "txt NAME" is a file.
 func read(t *testing.T, page string) (commands []command, files map[string]string) {
 	t.Helper()
-	text, err := os.ReadFile(filepath.Join(root, page))
-	if err != nil {
-		t.Fatal(err)
-	}
+	text := testfile.Text(t, filepath.Join(root, page))
 	files = map[string]string{}
-	for _, b := range block.FindAllStringSubmatch(string(text), -1) {
+	for _, b := range block.FindAllStringSubmatch(text, -1) {
 		if name, isFile := strings.CutPrefix(b[1], "txt "); isFile {
 			files[name] = b[2]
 			continue
@@ -145,9 +143,7 @@ func TestProgram(t *testing.T) {
 		commands, files := read(t, page)
 		folder := t.TempDir()
 		for name, text := range files {
-			if err := os.WriteFile(filepath.Join(folder, name), []byte(text), 0o600); err != nil {
-				t.Fatal(err)
-			}
+			testfile.Write(t, filepath.Join(folder, name), text)
 		}
 		for _, again := range []bool{false, true} {
 			for _, c := range commands {

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
@@ -21,6 +20,7 @@ import (
 
 	"gossiprpc/harness/internal/backend/local"
 	"gossiprpc/internal/needs"
+	"gossiprpc/internal/testfile"
 )
 
 // patience is a time limit that allows for a very busy machine.
@@ -173,10 +173,7 @@ type panel struct {
 
 func dashboard(t *testing.T) []panel {
 	t.Helper()
-	text, err := os.ReadFile("../../../docs/grafana/gossiprpc.json")
-	if err != nil {
-		t.Fatal(err)
-	}
+	text := testfile.Read(t, "../../../docs/grafana/gossiprpc.json")
 	var d struct{ Panels []panel }
 	if err := json.Unmarshal(text, &d); err != nil {
 		t.Fatal(err)

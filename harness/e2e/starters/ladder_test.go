@@ -16,6 +16,7 @@ import (
 	"gossiprpc/harness/internal/backend/usernode"
 	"gossiprpc/harness/internal/grading/check"
 	"gossiprpc/internal/needs"
+	"gossiprpc/internal/testfile"
 	"gossiprpc/nodes"
 )
 
@@ -117,11 +118,7 @@ func TestNextInOrder(t *testing.T) {
 // changed returns a folder with a copy of a program, in which some texts are replaced.
 func changed(t *testing.T, program string, changes [][2]string) string {
 	t.Helper()
-	original, err := os.ReadFile(program)
-	if err != nil {
-		t.Fatal(err)
-	}
-	text := string(original)
+	text := testfile.Text(t, program)
 	for _, c := range changes {
 		if n := strings.Count(text, c[0]); n != 1 {
 			t.Fatalf("%s has %q %d times, want it once", program, c[0], n)

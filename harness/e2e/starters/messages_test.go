@@ -1,13 +1,13 @@
 package starters
 
 import (
-	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
 
 	"gossiprpc/internal/needs"
+	"gossiprpc/internal/testfile"
 )
 
 var (
@@ -26,10 +26,7 @@ func TestMessagesInDocs(t *testing.T) {
 	needs.Seconds(t)
 	t.Parallel()
 	need(t, "python")
-	page, err := os.ReadFile("../docs/OWN-NODE.md")
-	if err != nil {
-		t.Fatal(err)
-	}
+	page := testfile.Read(t, "../docs/OWN-NODE.md")
 	_, rest, _ := strings.Cut(string(page), "\n```\nnode -> ")
 	block, _, found := strings.Cut("node -> "+rest, "\n```")
 	if !found {
@@ -41,11 +38,8 @@ func TestMessagesInDocs(t *testing.T) {
 	}
 	recorded, folder := "", climb(t, "python", "random", 2).Folder
 	for _, file := range []string{"step1.txt", "step2.txt"} {
-		text, err := os.ReadFile(filepath.Join(folder, file))
-		if err != nil {
-			t.Fatal(err)
-		}
-		recorded += string(text)
+		text := testfile.Text(t, filepath.Join(folder, file))
+		recorded += text
 	}
 	captured := map[string]bool{}
 	for _, m := range when.Split(recorded, -1) {

@@ -21,6 +21,7 @@ import (
 	"gossiprpc/harness/internal/backend/local"
 	"gossiprpc/internal/admission"
 	"gossiprpc/internal/needs"
+	"gossiprpc/internal/testfile"
 )
 
 const installed = "/usr/local/bin/gossiprpc"
@@ -36,20 +37,7 @@ func read(t *testing.T, file string) string {
 	if !filepath.IsAbs(file) {
 		file = filepath.Join("../../../deploy/systemd", file)
 	}
-	text, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return string(text)
-}
-
-func write(t *testing.T, name, text string) (path string) {
-	t.Helper()
-	path = filepath.Join(t.TempDir(), name)
-	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	return path
+	return testfile.Text(t, file)
 }
 
 func TestSystemdAcceptsTheUnits(t *testing.T) {
@@ -57,7 +45,7 @@ func TestSystemdAcceptsTheUnits(t *testing.T) {
 	needs.Program(t, "systemd-analyze", "--version")
 	for command := range programs {
 		// verify wants a program that exists. It only prints a misspelt setting, and still succeeds.
-		unit := write(t, unitFile(command), strings.ReplaceAll(read(t, unitFile(command)), installed, "/bin/true"))
+		unit := testfile.Temp(t, unitFile(command), strings.ReplaceAll(read(t, unitFile(command)), installed, "/bin/true"))
 		said, err := exec.Command("systemd-analyze", "verify", unit).CombinedOutput()
 		if err != nil || bytes.Contains(said, []byte("gossiprpc")) {
 			t.Errorf("verify %s: %v\n%s", command, err, said)
@@ -84,7 +72,7 @@ func TestTheRecipeSetsTheFullName(t *testing.T) {
 	needs.Source(t)
 	const file = "/etc/gossiprpc/node.env"
 	line := regexp.MustCompile(`(?m)^echo .*` + file).FindString(read(t, "../../docs/DEPLOY.md"))
-	settings := write(t, "node.env", "GOSSIP_PORT=5001\n")
+	settings := testfile.Temp(t, "node.env", "GOSSIP_PORT=5001\n")
 	const hostname = `hostname() { [ "$1" = -f ] && echo node2.b.example || echo node2; }; `
 	err := exec.Command("sh", "-c", hostname+strings.ReplaceAll(line, file, `"$0"`), settings).Run()
 	if got := read(t, settings); err != nil || got != "GOSSIP_PORT=5001\nGOSSIP_ADVERTISE=node2.b.example\n" {
@@ -110,7 +98,7 @@ func TestTheUnitsFormACluster(t *testing.T) {
 		"node1.example", "127.0.0.1",
 	).Replace(read(t, "cluster.env"))
 	shared := regexp.MustCompile(`(?m)^[^#\n].*`).FindAllString(settings, -1)
-	credentials := filepath.Dir(write(t, "key", admission.NewKey()))
+	credentials := filepath.Dir(testfile.Temp(t, "key", admission.NewKey()))
 	metrics := map[string]string{}
 	for _, command := range []string{"provider", "monitor", "node"} {
 		_, line, found := strings.Cut(read(t, unitFile(command)), "\nExecStart="+installed+" "+command+" ")

@@ -10,6 +10,7 @@ import (
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/commands/settings"
 	"gossiprpc/harness/scenario"
+	"gossiprpc/internal/testfile"
 )
 
 // simulated runs a script, or "demo" or "all", in virtual time and returns its output, as a pipe gets it.
@@ -92,9 +93,7 @@ func TestDetails(t *testing.T) {
 
 func TestOwnScriptHasItsMeasures(t *testing.T) {
 	inNewFolder(t)
-	if err := os.WriteFile("mine.txt", []byte("cluster 4 rr\nawait joined\ncalm 10s\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, "mine.txt", "cluster 4 rr\nawait joined\ncalm 10s\n")
 	for flag, explained := range map[string]bool{"--details=off": false, "--details=on": true} {
 		out, err := simulated(t, "mine.txt", flag)
 		if err != nil || !strings.Contains(out, "observers wrong, %") || strings.Contains(out, "observers wrong: ") != explained ||
@@ -117,9 +116,7 @@ func TestEachCaseHasItsResult(t *testing.T) {
 		small + "kill node4\nawait dead node4 within 1s": `\nmine +node4 failed within 1 s +none +fail\n`,
 		small + "expect dead node4":                      `monitor\n\nmine rr at 4 nodes: fail\n`,
 	} {
-		if err := os.WriteFile("mine.txt", []byte(script), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		testfile.Write(t, "mine.txt", script)
 		out, err := simulated(t, "mine.txt")
 		if ExitStatus(err) != exitFailed || err == nil || !regexp.MustCompile(want).MatchString(out) {
 			t.Errorf("%q: %v, want a failure and %s in\n%s", script, err, want, out)
@@ -131,9 +128,7 @@ func TestEachCaseHasItsResult(t *testing.T) {
 func TestACaseThatBeganEarlyShowsTheTimeOfItsLimit(t *testing.T) {
 	inNewFolder(t)
 	const script = "cluster 8 rr\nawait joined\nmenu 1\nsleep 42s\nkill node8\nawait results\nexpect within 30s\n"
-	if err := os.WriteFile("mine.txt", []byte(script), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, "mine.txt", script)
 	want := regexp.MustCompile(`within 30 s +[12]\d.\d s .* pass\n\nnote: the time [12]\d.\d s counts from "kill node8"`)
 	if out, err := simulated(t, "mine.txt"); err != nil || !want.MatchString(out) {
 		t.Errorf("%v, want %s in\n%s", err, want, out)
@@ -157,9 +152,7 @@ func TestNotesNameTheirRuns(t *testing.T) {
 func TestALaterFaultLeavesTheTimeOfAVerdict(t *testing.T) {
 	inNewFolder(t)
 	const script = "cluster 5 brr\nawait joined\nkill node5\nsleep 40s\nloss 100% from node4\nawait dead node5\n"
-	if err := os.WriteFile("a-script-with-two-faults.txt", []byte(script), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, "a-script-with-two-faults.txt", script)
 	out, err := simulated(t, "a-script-with-two-faults.txt")
 	row := regexp.MustCompile(`(?m)^.* node5 failed .* 10\.0 s +pass$`).FindString(out)
 	if err != nil || row == "" || len(row) > 80 {

@@ -18,6 +18,7 @@ import (
 	"gossiprpc/harness/internal/commands/settings"
 	"gossiprpc/harness/internal/support/commandhint"
 	"gossiprpc/internal/needs"
+	"gossiprpc/internal/testfile"
 )
 
 // listening returns how many of the addresses in an output accept connections.
@@ -37,10 +38,7 @@ func TestKeepCluster(t *testing.T) {
 	needs.Seconds(t)
 	needs.Processes(t)
 	for code, last := range []string{"await alive node2", "expect dead node2"} {
-		file := filepath.Join(t.TempDir(), "mine.txt")
-		if err := os.WriteFile(file, []byte("cluster 2 rr\n"+last+"\n"), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		file := scriptFile(t, "cluster 2 rr\n"+last+"\n")
 		ctx, interrupt := context.WithCancel(t.Context())
 		defer interrupt()
 		out, before := &stopping{after: "until you press Ctrl-C"}, 0
@@ -90,9 +88,7 @@ func TestTheCommandsOfAKeptClusterWork(t *testing.T) {
 	needs.Unix(t, "sh")
 	file := filepath.Join(t.TempDir(), "loss>5% it's.txt")
 	text := "cluster 3 rr\nawait joined\nkill node3\nawait dead node3\nexpect rules\n"
-	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, file, text)
 	ctx, interrupt := context.WithCancel(t.Context())
 	defer interrupt()
 	out := &stopping{after: "until you press Ctrl-C"}

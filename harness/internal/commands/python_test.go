@@ -1,8 +1,6 @@
 package commands
 
 import (
-	"os"
-	"path/filepath"
 	"regexp"
 	"runtime"
 	"slices"
@@ -13,6 +11,7 @@ import (
 	"gossiprpc/harness/internal/commands/settings"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/internal/needs"
+	"gossiprpc/internal/testfile"
 )
 
 // runWithPython runs a script with stand-ins, and returns its output as one line. The run must pass.
@@ -57,11 +56,7 @@ func TestPythonNodesKeepANodeWithoutMonitorAlive(t *testing.T) {
 
 func scriptFile(t *testing.T, text string) string {
 	t.Helper()
-	file := filepath.Join(t.TempDir(), "mine.txt")
-	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	return file
+	return testfile.Temp(t, "mine.txt", text)
 }
 
 // The node lives long enough to stay behind its old heartbeat count until the script ends.

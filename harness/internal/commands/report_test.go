@@ -18,6 +18,7 @@ import (
 	"gossiprpc/harness/internal/commands/settings"
 	"gossiprpc/harness/mage"
 	"gossiprpc/internal/needs"
+	"gossiprpc/internal/testfile"
 )
 
 // runsOfAll is the number of runs of "scenario all".
@@ -36,9 +37,7 @@ func summaryOf(t *testing.T, out string) string {
 func TestThePrintedCommandRepeatsAFailure(t *testing.T) {
 	inNewFolder(t)
 	const script = "cluster $NODES $PROTOCOL\nawait joined\nkill $LAST\nmenu 1\nawait results\nexpect within 1s\n"
-	if err := os.WriteFile("mine.txt", []byte(script), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, "mine.txt", script)
 	for byMage, pattern := range map[string]string{
 		"":  `repeat it: gossiprpc scenario mine.txt (.*--seed=\d+.*)\n`,
 		"1": `repeat it: (.*SEED=\d+.*) go tool mage scenario:run mine.txt\n`,
@@ -111,9 +110,7 @@ func TestNoOldReportOutlivesAnError(t *testing.T) {
 	if _, err := simulated(t, "single", "NODES=4"); err != nil {
 		t.Fatal(err)
 	}
-	if err := os.WriteFile("bad.txt", []byte("cluster 4 rr\nkil node1\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, "bad.txt", "cluster 4 rr\nkil node1\n")
 	err := PlayScript(t.Context(), io.Discard, settings.From([]string{"BACKEND=sim"}), "bad.txt")
 	if _, errReport := os.Stat(filepath.Join("runs", "junit.xml")); err == nil || !os.IsNotExist(errReport) {
 		t.Errorf("the script gives %v and the report %v, want an error and no report", err, errReport)
@@ -122,9 +119,7 @@ func TestNoOldReportOutlivesAnError(t *testing.T) {
 
 func TestUncheckedRulesAreNamed(t *testing.T) {
 	inNewFolder(t)
-	if err := os.WriteFile("large.txt", []byte("cluster 65 rr\nexpect rules\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, "large.txt", "cluster 65 rr\nexpect rules\n")
 	var out strings.Builder
 	err := PlayScript(t.Context(), &out, settings.From([]string{"BACKEND=sim", "SEED=1"}), "large.txt")
 	if !strings.Contains(out.String(), "the rules are not checked") {
@@ -179,9 +174,7 @@ func TestAShellReadsThePrintedCommands(t *testing.T) {
 	inNewFolder(t)
 	t.Setenv(mage.Mage, "")
 	for _, name := range []string{"loss>5%", "it's $HOME", "a*`b`"} {
-		if err := os.WriteFile(name+".txt", []byte("cluster 2 rr\nexpect dead node1\n"), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		testfile.Write(t, name+".txt", "cluster 2 rr\nexpect dead node1\n")
 		out, _ := simulated(t, name+".txt") // it fails, so that both commands are printed
 		for _, label := range []string{"see it", "repeat it"} {
 			_, rest, _ := strings.Cut(out, "\n"+label+": ")

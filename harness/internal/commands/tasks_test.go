@@ -18,6 +18,7 @@ import (
 	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/harness/mage"
 	"gossiprpc/harness/scenario"
+	"gossiprpc/internal/testfile"
 )
 
 func TestOptions(t *testing.T) {
@@ -45,10 +46,7 @@ func TestOptions(t *testing.T) {
 
 func TestWrongUse(t *testing.T) {
 	environ := []string{"RUNS=" + t.TempDir(), "BACKEND=local"}
-	bad := filepath.Join(t.TempDir(), "bad.txt")
-	if err := os.WriteFile(bad, []byte("cluster 4 rr\nkil node1\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	bad := testfile.Temp(t, "bad.txt", "cluster 4 rr\nkil node1\n")
 	for name, c := range map[string]struct {
 		err  error
 		want string

@@ -8,6 +8,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"gossiprpc/internal/testfile"
 )
 
 // folder makes a contestant in the working directory.
@@ -17,9 +19,7 @@ func folder(t *testing.T, name string) {
 		t.Fatal(err)
 	}
 	for file, text := range map[string]string{"start": "true", "contestant.json": `{"parameters": {"wait": "1s"}}`} {
-		if err := os.WriteFile(filepath.Join(name, file), []byte(text), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		testfile.Write(t, filepath.Join(name, file), text)
 	}
 }
 

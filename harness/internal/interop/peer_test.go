@@ -21,6 +21,7 @@ import (
 
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/needs"
+	"gossiprpc/internal/testfile"
 	"gossiprpc/internal/wire"
 	"gossiprpc/internal/xmlrpc"
 )
@@ -29,11 +30,8 @@ import (
 
 func capture(t *testing.T, name string) string {
 	t.Helper()
-	text, err := os.ReadFile(filepath.Join("../../../internal/wire/testdata", name+".xml"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	return strings.TrimSpace(string(text))
+	text := testfile.Text(t, filepath.Join("../../../internal/wire/testdata", name+".xml"))
+	return strings.TrimSpace(text)
 }
 
 func needPython(t *testing.T) Python {
@@ -382,9 +380,7 @@ func startNodeOnStage(t *testing.T, config, seed, monitor, provider string) (str
 		t.Fatal(err)
 	}
 	text := fmt.Sprintf(`{"port": %s, "seed_host": %q, "seed_port": %s}`, own, host, port)
-	if err := os.WriteFile(config, []byte(text), 0o644); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, config, text)
 	return startPeerAt(t, "127.0.0.1:"+own, "node", args...)
 }
 

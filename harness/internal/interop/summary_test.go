@@ -1,7 +1,6 @@
 package interop
 
 import (
-	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -11,6 +10,7 @@ import (
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/commands"
 	"gossiprpc/harness/internal/commands/settings"
+	"gossiprpc/internal/testfile"
 )
 
 func valuesOf(t *testing.T, environ ...string) settings.Values {
@@ -50,11 +50,7 @@ func (others verdicts) conclude(t *testing.T, environ ...string) (summary, xml s
 	if err := Peers("local").conclude(&out, v, reports, nil); err != nil {
 		code = commands.ExitStatus(err)
 	}
-	text, err := os.ReadFile(filepath.Join(runs, "junit.xml"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	return out.String(), string(text), code
+	return out.String(), testfile.Text(t, filepath.Join(runs, "junit.xml")), code
 }
 
 func TestExitCode(t *testing.T) {

@@ -15,6 +15,7 @@ import (
 
 	"gossiprpc/harness/internal/replay"
 	"gossiprpc/internal/recording"
+	"gossiprpc/internal/testfile"
 	"gossiprpc/internal/viewer"
 )
 
@@ -42,10 +43,7 @@ func (g *growing) read() {
 	}
 	g.records = map[string][]mark{}
 	for _, path := range paths {
-		text, err := os.ReadFile(path)
-		if err != nil {
-			g.t.Fatal(err)
-		}
+		text := testfile.Read(g.t, path)
 		r, err := recording.NewReader(bytes.NewReader(text))
 		if err != nil {
 			g.t.Fatal(err)

@@ -18,6 +18,7 @@ import (
 	"gossiprpc/harness/sim"
 	"gossiprpc/internal/consensus"
 	"gossiprpc/internal/gossip"
+	"gossiprpc/internal/testfile"
 )
 
 // TestTranscripts checks the whole output for a run in which node6 was killed and came back.
@@ -269,10 +270,7 @@ func TestWhyOfASingleRecord(t *testing.T) {
 	}
 	// An earlier version of the format has no verdicts.
 	earlier := bare(t, otherRules(t, filepath.Join(stored, "single-rr-8")), "monitor-1.rec")
-	text, err := os.ReadFile(earlier)
-	if err != nil {
-		t.Fatal(err)
-	}
+	text := testfile.Read(t, earlier)
 	text[len("gossiprc")] = 4
 	write(t, filepath.Dir(earlier), "monitor-1.rec", string(text))
 	if got := why(t, earlier, "node6"); !strings.Contains(got, "were not kept") || !strings.HasSuffix(got, unknown) {

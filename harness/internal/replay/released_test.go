@@ -14,6 +14,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"gossiprpc/harness/internal/replay"
+	"gossiprpc/internal/testfile"
 )
 
 // Version 8d4defb has made these runs. Its case 3 ended at the first heartbeat.
@@ -74,10 +75,7 @@ func TestReplayReportsThatItCannotPrintADifference(t *testing.T) {
 
 func TestOldRunsGiveTheirOwnAnswers(t *testing.T) {
 	for _, run := range releasedRuns(t) {
-		want, err := os.ReadFile(filepath.Join(run, "answers.txt"))
-		if err != nil {
-			t.Fatal(err)
-		}
+		want := testfile.Read(t, filepath.Join(run, "answers.txt"))
 		last := regexp.MustCompile(`^the record ends at .*\n\n`).ReplaceAllString(at(t, run, time.Hour, "node1"), "")
 		then, now := string(want), why(t, run, "node4")+last
 		if strings.Contains(run, "library") {
@@ -151,10 +149,7 @@ func withoutStory(t *testing.T, run string) string {
 
 // Pages of open and export show the stream. Today's monitor would not end this case within the run.
 func TestOldCaseEndsWhenItDid(t *testing.T) {
-	result, err := os.ReadFile(filepath.Join(oldRevival, "results.jsonl"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	result := testfile.Read(t, filepath.Join(oldRevival, "results.jsonl"))
 	for _, run := range []string{oldRevival, withoutStory(t, oldRevival)} {
 		if !strings.Contains(stream(t, run), strings.TrimSpace(string(result))) {
 			t.Errorf("the stream of %s lacks the result %s", run, result)

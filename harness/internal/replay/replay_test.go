@@ -20,6 +20,7 @@ import (
 	"gossiprpc/harness/sim"
 	"gossiprpc/internal/machine"
 	"gossiprpc/internal/recording"
+	"gossiprpc/internal/testfile"
 	"gossiprpc/monitor/core"
 	"gossiprpc/provider/registry"
 )
@@ -99,9 +100,7 @@ func (r *rehearsal) write() string {
 		r.t.Fatal(err)
 	}
 	for name, b := range r.records {
-		if err := os.WriteFile(filepath.Join(run, "records", name), b.Bytes(), 0o644); err != nil {
-			r.t.Fatal(err)
-		}
+		testfile.Write(r.t, filepath.Join(run, "records", name), b.Bytes())
 	}
 	return run
 }
@@ -296,18 +295,10 @@ func TestRecordsThatEndEarly(t *testing.T) {
 func TestWhatCannotBeReplayed(t *testing.T) {
 	run := killed(t, "rr").write()
 	one := filepath.Join(run, "records", "node1-1.rec")
-	file, err := os.ReadFile(one)
-	if err != nil {
-		t.Fatal(err)
-	}
+	file := testfile.Read(t, one)
 	file[5000] ^= 1
-	if err := os.WriteFile(one, file, 0o644); err != nil {
-		t.Fatal(err)
-	}
-	strange := filepath.Join(t.TempDir(), "x.rec")
-	if err := os.WriteFile(strange, []byte("something else"), 0o644); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, one, file)
+	strange := testfile.Temp(t, "x.rec", "something else")
 	for path, want := range map[string]string{
 		run: "node1-1.rec: damaged recording: ", one: "node1-1.rec: damaged recording: ",
 		strange: "x.rec: damaged recording: ", t.TempDir(): "no records in this folder",

@@ -1,25 +1,22 @@
 package replay_test
 
 import (
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
+	"gossiprpc/internal/testfile"
 	"gossiprpc/internal/viewer"
 )
 
 // bare returns a copy of one record of a run, in a folder of its own.
 func bare(t *testing.T, run, file string) string {
 	t.Helper()
-	text, err := os.ReadFile(filepath.Join(run, "records", file))
-	if err != nil {
-		t.Fatal(err)
-	}
+	text := testfile.Text(t, filepath.Join(run, "records", file))
 	folder := t.TempDir()
-	write(t, folder, file, string(text))
+	write(t, folder, file, text)
 	return filepath.Join(folder, file)
 }
 

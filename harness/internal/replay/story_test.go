@@ -22,6 +22,7 @@ import (
 	"gossiprpc/harness/sim"
 	"gossiprpc/internal/machine"
 	"gossiprpc/internal/recording"
+	"gossiprpc/internal/testfile"
 	"gossiprpc/internal/viewer"
 )
 
@@ -41,10 +42,7 @@ func otherRules(t *testing.T, run string) string {
 		t.Fatalf("%d records, %v", len(paths), err)
 	}
 	for _, path := range paths {
-		text, err := os.ReadFile(path)
-		if err != nil {
-			t.Fatal(err)
-		}
+		text := testfile.Read(t, path)
 		r, err := recording.NewReader(bytes.NewReader(text))
 		if err != nil {
 			t.Fatal(err)
@@ -208,10 +206,7 @@ func stream(t *testing.T, run string) string {
 func TestDamagedStory(t *testing.T) {
 	run := simulated(t)
 	file := filepath.Join(run, replay.StoryFile)
-	whole, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
+	whole := testfile.Read(t, file)
 	pack := func(text string) string {
 		var b bytes.Buffer
 		z := gzip.NewWriter(&b)

@@ -3,7 +3,6 @@ package replay_test
 import (
 	"bytes"
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -17,6 +16,8 @@ import (
 	"gossiprpc/internal/viewer"
 
 	"github.com/google/go-cmp/cmp"
+
+	"gossiprpc/internal/testfile"
 )
 
 // lines collects a stream as lines of text. It replaces the numbers of calls, because they depend
@@ -190,7 +191,5 @@ func TestDiaryThatIsNone(t *testing.T) {
 
 func write(t *testing.T, folder, name, text string) {
 	t.Helper()
-	if err := os.WriteFile(filepath.Join(folder, name), []byte(text), 0o644); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, filepath.Join(folder, name), text)
 }

@@ -2,12 +2,12 @@ package cluster
 
 import (
 	"fmt"
-	"os"
 	"path/filepath"
 	"testing"
 
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/backend/place"
+	"gossiprpc/internal/testfile"
 )
 
 // TestDeclared checks that each verdict of a node and of a member is returned once, even if it was taken back.
@@ -34,9 +34,7 @@ func TestDeclared(t *testing.T) {
 			for _, said := range step.said {
 				text = fmt.Appendf(text, f.line, said)
 			}
-			if err := os.WriteFile(filepath.Join(dir, f.file), text, 0o600); err != nil {
-				t.Fatal(err)
-			}
+			testfile.Write(t, filepath.Join(dir, f.file), text)
 			if got, err := c.Declared(t.Context(), name); err != nil || fmt.Sprint(got) != step.want {
 				t.Errorf("%s after %q: %v, %v, want %s", name, step.said, got, err, step.want)
 			}

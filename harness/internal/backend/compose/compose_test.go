@@ -22,6 +22,7 @@ import (
 	"gossiprpc/harness/internal/support/tools"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/internal/needs"
+	"gossiprpc/internal/testfile"
 )
 
 // otherHarness is an environment variable. If it names a project, the test binary starts a cluster in that project,
@@ -182,11 +183,7 @@ func usesTheFilesInTheContainers(p composed, b *Backend) {
 		t.Fatalf("%s: %v %v", out.Verdict, err, out.Reasons)
 	}
 	read := func(file string) string {
-		text, err := os.ReadFile(filepath.Join(out.Folder, file))
-		if err != nil {
-			t.Fatal(err)
-		}
-		return string(text)
+		return testfile.Text(t, filepath.Join(out.Folder, file))
 	}
 	if !strings.Contains(read("node1.log"), "colour") {
 		t.Errorf("node1 has not read its container's config file:\n%s", read("node1.log"))

@@ -15,6 +15,7 @@ import (
 	"gossiprpc/harness"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/internal/needs"
+	"gossiprpc/internal/testfile"
 )
 
 // clusters counts the backends of this package's tests.
@@ -58,11 +59,8 @@ func TestClientSpeaksOldAPI(t *testing.T) {
 func TestDemo(t *testing.T) {
 	needs.Minutes(t)
 	b := backend(t)
-	text, err := os.ReadFile("../../../scenario/scenarios/demo.txt")
-	if err != nil {
-		t.Fatal(err)
-	}
-	runScript(t, b, "scrr", 6, string(text))
+	text := testfile.Text(t, "../../../scenario/scenarios/demo.txt")
+	runScript(t, b, "scrr", 6, text)
 }
 
 // TestFaults applies every action to a node and checks its effect. The processes verify their

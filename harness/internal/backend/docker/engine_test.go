@@ -17,6 +17,7 @@ import (
 	"github.com/moby/moby/client"
 
 	"gossiprpc/internal/needs"
+	"gossiprpc/internal/testfile"
 )
 
 // setOrUnset sets a variable for the test, or unsets it if the value is empty. Docker 20.10 ignores its contexts if
@@ -140,9 +141,7 @@ func guardedEngine(t *testing.T, folder string) (host string, check func()) {
 		"cert.pem": {Type: "CERTIFICATE", Bytes: pair.Certificate[0]},
 		"key.pem":  {Type: "PRIVATE KEY", Bytes: key},
 	} {
-		if err := os.WriteFile(filepath.Join(folder, name), pem.EncodeToMemory(&block), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		testfile.Write(t, filepath.Join(folder, name), pem.EncodeToMemory(&block))
 	}
 	host = "tcp://" + server.Listener.Addr().String()
 	return host, func() {

@@ -10,6 +10,7 @@ import (
 
 	"gossiprpc/harness/internal/support/commandhint"
 	"gossiprpc/harness/internal/support/targets"
+	"gossiprpc/internal/testfile"
 )
 
 // fakeDocker has one image, under any name. The file config has its labels, and the file programs its programs.
@@ -41,16 +42,16 @@ func enterCheckout(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, part := range Sources {
-		write(t, part, "ARG BUILD_BASE=go\nARG RUN_BASE=debian\n")
+		testfile.Write(t, part, "ARG BUILD_BASE=go\nARG RUN_BASE=debian\n")
 	}
-	write(t, "config", "{}")
-	write(t, "programs", "/usr/local/bin/gossipnode")
+	testfile.Write(t, "config", "{}")
+	testfile.Write(t, "programs", "/usr/local/bin/gossipnode")
 }
 
 // runWith checks what a command with this image prints, and returns the builds that it causes.
 func runWith(t *testing.T, o Recipe, want string, wantErr error) (builds string) {
 	t.Helper()
-	write(t, "builds", "")
+	testfile.Write(t, "builds", "")
 	var out strings.Builder
 	o.Dir, o.Out = ".", &out
 	ctx, flush := commandhint.KeepLast(t.Context(), &out)
@@ -74,9 +75,9 @@ func TestTargetsRunTheCheckout(t *testing.T) {
 	enterCheckout(t)
 	runWith(t, Recipe{RunBase: "mine"}, rebuilt, nil)
 	runWith(t, Recipe{}, "passed\n", nil)
-	write(t, "monitor", "a mistake")
+	testfile.Write(t, "monitor", "a mistake")
 	runWith(t, Recipe{}, rebuilt, ErrBuild)
-	write(t, "monitor", "an edit")
+	testfile.Write(t, "monitor", "an edit")
 	if build := runWith(t, Recipe{}, rebuilt, nil); !strings.Contains(build, "RUN_BASE=mine") {
 		t.Errorf("%s: the image has lost its base", build)
 	}
@@ -97,7 +98,7 @@ func TestOtherImagesRunAsTheyAre(t *testing.T) {
 
 func TestTheOriginalsImageStays(t *testing.T) {
 	enterCheckout(t)
-	write(t, "programs", "")
+	testfile.Write(t, "programs", "")
 	runWith(t, Recipe{}, "passed\n", ErrForeign)
 	if err := Build(t.Context(), Recipe{Dir: "."}); !errors.Is(err, ErrForeign) || !strings.Contains(err.Error(), "README") {
 		t.Errorf("got %v, want a refusal that names the original's README", err)
@@ -109,7 +110,7 @@ func TestTheOriginalsImageStays(t *testing.T) {
 
 func TestAnIdleDockerDesktopHasTheImage(t *testing.T) {
 	enterCheckout(t)
-	write(t, "idle", "")
+	testfile.Write(t, "idle", "")
 	runWith(t, Recipe{}, rebuilt, nil)
 	runWith(t, Recipe{}, "passed\n", nil)
 }

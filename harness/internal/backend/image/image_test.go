@@ -3,7 +3,6 @@ package image
 import (
 	"errors"
 	"fmt"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
@@ -12,6 +11,7 @@ import (
 
 	"gossiprpc/harness/internal/support/tools"
 	"gossiprpc/internal/needs"
+	"gossiprpc/internal/testfile"
 )
 
 func TestMirrorFromAptSources(t *testing.T) {
@@ -32,22 +32,11 @@ func TestMirrorFromAptSources(t *testing.T) {
 	} {
 		dir := t.TempDir()
 		t.Setenv("APT_CONFIG", filepath.Join(dir, "apt.conf"))
-		write(t, filepath.Join(dir, "apt.conf"), `Dir::Etc "`+dir+`/";`)
-		write(t, filepath.Join(dir, c.file), c.text)
+		testfile.Write(t, filepath.Join(dir, "apt.conf"), `Dir::Etc "`+dir+`/";`)
+		testfile.Write(t, filepath.Join(dir, c.file), c.text)
 		if got, err := mirror(t.Context()); err != nil || got != c.want {
 			t.Errorf("%s: got %q, %v, want %q", name, got, err, c.want)
 		}
-	}
-}
-
-// write creates a file and its folder.
-func write(t *testing.T, file, text string) {
-	t.Helper()
-	if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
-		t.Fatal(err)
-	}
-	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
-		t.Fatal(err)
 	}
 }
 
@@ -62,12 +51,9 @@ func TestArgument(t *testing.T) {
 
 // The Dockerfile must have public base images as defaults. Build reads them from there.
 func TestDockerfileNamesItsBases(t *testing.T) {
-	text, err := os.ReadFile("../../../../Dockerfile")
-	if err != nil {
-		t.Fatal(err)
-	}
+	text := testfile.Text(t, "../../../../Dockerfile")
 	for _, name := range []string{"BUILD_BASE", "RUN_BASE"} {
-		base, ok := argument(string(text), name)
+		base, ok := argument(text, name)
 		if !ok || strings.Contains(base, "/") {
 			t.Errorf("%s is %q, want an official image, no host's", name, base)
 		}
@@ -77,11 +63,7 @@ func TestDockerfileNamesItsBases(t *testing.T) {
 // COPY keeps the modes of the clone's files, which depend on the user's umask. So the last stage may copy only from
 // the build stage, which sets the modes.
 func TestTheLastStageCopiesNothingFromTheClone(t *testing.T) {
-	text, err := os.ReadFile("../../../../Dockerfile")
-	if err != nil {
-		t.Fatal(err)
-	}
-	stages := strings.Split(string(text), "\nFROM ")
+	stages := strings.Split(testfile.Text(t, "../../../../Dockerfile"), "\nFROM ")
 	for line := range strings.Lines(stages[len(stages)-1]) {
 		if (strings.HasPrefix(line, "COPY") || strings.HasPrefix(line, "ADD")) && !strings.Contains(line, "--from=build") {
 			t.Errorf("this line copies from the clone: %s", line)
@@ -91,11 +73,8 @@ func TestTheLastStageCopiesNothingFromTheClone(t *testing.T) {
 
 // The Swarm stack names no user, so only the image keeps its processes from running as root.
 func TestTheLastStageDropsRoot(t *testing.T) {
-	text, err := os.ReadFile("../../../../Dockerfile")
-	if err != nil {
-		t.Fatal(err)
-	}
-	stages, user := strings.Split(string(text), "\nFROM "), "root"
+	text := testfile.Text(t, "../../../../Dockerfile")
+	stages, user := strings.Split(text, "\nFROM "), "root"
 	for line := range strings.Lines(stages[len(stages)-1]) {
 		if name, ok := strings.CutPrefix(line, "USER "); ok {
 			user = strings.TrimSpace(name)
@@ -111,9 +90,7 @@ func TestStandInTag(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "ca.crt")
 	tags := map[string]bool{}
 	for _, text := range []string{"one", "two"} {
-		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		testfile.Write(t, file, text)
 		tag, err := baseImageSources{goName: "go1.26.0 X:exp", cas: file}.tag()
 		if err != nil || !strings.HasPrefix(tag, "go1.26.0-") || len(tag) != len("go1.26.0-")+8 {
 			t.Errorf("tag %q, %v", tag, err)
@@ -180,9 +157,9 @@ func TestSource(t *testing.T) {
 	dir := t.TempDir()
 	for _, part := range Sources {
 		if strings.Contains(part, ".") || part == "Dockerfile" {
-			write(t, dir+"/"+part, "x")
+			testfile.Write(t, dir+"/"+part, "x")
 		} else {
-			write(t, dir+"/"+part+"/a.go", "x")
+			testfile.Write(t, dir+"/"+part+"/a.go", "x")
 		}
 	}
 	sums := map[string]string{}
@@ -198,20 +175,20 @@ func TestSource(t *testing.T) {
 		sums[s] = when
 	}
 	sum("at first", true)
-	write(t, dir+"/monitor/a.go", "y")
+	testfile.Write(t, dir+"/monitor/a.go", "y")
 	sum("a changed file", true)
-	write(t, dir+"/monitor/b.go", "")
+	testfile.Write(t, dir+"/monitor/b.go", "")
 	sum("a new file", true)
-	write(t, dir+"/monitor/b_test.go", "y")
-	write(t, dir+"/monitor/testdata/b", "y")
-	write(t, dir+"/harness/a.go", "y")
+	testfile.Write(t, dir+"/monitor/b_test.go", "y")
+	testfile.Write(t, dir+"/monitor/testdata/b", "y")
+	testfile.Write(t, dir+"/harness/a.go", "y")
 	sum("what stays outside", false)
 }
 
 func TestOlder(t *testing.T) {
 	dir := t.TempDir()
 	for _, part := range Sources {
-		write(t, dir+"/"+part+"/a", "x")
+		testfile.Write(t, dir+"/"+part+"/a", "x")
 	}
 	sum, err := Source(dir)
 	if err != nil {

@@ -4,6 +4,8 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+
+	"gossiprpc/internal/testfile"
 )
 
 // TestOverlay compares the overlay of a run with the one that the tests in deploy/kubernetes/check
@@ -17,21 +19,15 @@ func TestOverlay(t *testing.T) {
 	if err := o.write(folder); err != nil {
 		t.Fatal(err)
 	}
-	got, err := os.ReadFile(filepath.Join(folder, "kustomization.yaml"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	got := testfile.Read(t, filepath.Join(folder, "kustomization.yaml"))
 	kept := filepath.Join("testdata", "kustomization.yaml")
 	if os.Getenv("UPDATE") != "" {
 		if err := os.WriteFile(kept, got, 0o644); err != nil {
 			t.Fatal(err)
 		}
 	}
-	want, err := os.ReadFile(kept)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if string(got) != string(want) {
+	want := testfile.Text(t, kept)
+	if string(got) != want {
 		t.Errorf("the overlay differs from %s; UPDATE=1 writes it:\n%s", kept, got)
 	}
 	if _, err := os.Stat(filepath.Join(folder, "base", "kustomization.yaml")); err != nil {

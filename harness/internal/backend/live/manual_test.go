@@ -1,7 +1,6 @@
 package live
 
 import (
-	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
@@ -10,17 +9,15 @@ import (
 	"gossiprpc/internal/admission"
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/needs"
+	"gossiprpc/internal/testfile"
 	"gossiprpc/internal/wire"
 )
 
 // TestClientOfTheManual runs the Go example of docs/API.md against the monitor's methods.
 func TestClientOfTheManual(t *testing.T) {
 	needs.Seconds(t)
-	page, err := os.ReadFile("../../../../docs/API.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, example, _ := strings.Cut(string(page), "```go\n")
+	page := testfile.Text(t, "../../../../docs/API.md")
+	_, example, _ := strings.Cut(page, "```go\n")
 	example, _, _ = strings.Cut(example, "```")
 	monitor := serve(t, admission.Settings{}, wire.MonitorMethods(known{nodes: []gossip.Address{"b:1", "a:1"}}))
 	before, after, found := strings.Cut(example, "localhost:8000")
@@ -29,9 +26,7 @@ func TestClientOfTheManual(t *testing.T) {
 	}
 	program := `package main; import ("fmt"; "log"; "github.com/kolo/xmlrpc"); func main() {` + before + monitor + after + "}"
 	file := filepath.Join(t.TempDir(), "main.go")
-	if err := os.WriteFile(file, []byte(program), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, file, program)
 	if said, err := exec.Command("go", "run", file).CombinedOutput(); err != nil || string(said) != "[a:1] [b:1]\n" {
 		t.Errorf("got %q, %v, want the live and the dead node", said, err)
 	}

@@ -27,6 +27,7 @@ import (
 	"gossiprpc/internal/admission"
 	"gossiprpc/internal/needs"
 	"gossiprpc/internal/recording"
+	"gossiprpc/internal/testfile"
 	"gossiprpc/internal/wire"
 )
 
@@ -324,9 +325,7 @@ func TestKey(t *testing.T) {
 	needs.Seconds(t)
 	o, key := options(t, &Backend{Programs: built(t)}), admission.NewKey()
 	o.Nodes, o.Speed, o.Key = 4, 2, filepath.Join(t.TempDir(), "key")
-	if err := os.WriteFile(o.Key, []byte("\ufeff# ours\r\n"+key+"\r\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, o.Key, "\ufeff# ours\r\n"+key+"\r\n")
 	session, err := scenario.Open(t.Context(), o)
 	if err != nil {
 		t.Fatal(err)

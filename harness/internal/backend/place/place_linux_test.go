@@ -23,6 +23,7 @@ import (
 
 	"gossiprpc/harness/internal/backend/live"
 	"gossiprpc/internal/needs"
+	"gossiprpc/internal/testfile"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -161,9 +162,7 @@ func TestFollowFetchesOnlyAfterAMatch(t *testing.T) {
 	}
 	copied := func() string {
 		must(t, s.Follow(t.Context(), "log", "^down"))
-		text, err := os.ReadFile(filepath.Join(s.Run, "log"))
-		must(t, err)
-		return string(text)
+		return testfile.Text(t, filepath.Join(s.Run, "log"))
 	}
 	say(`first\n`)
 	if got := copied(); got != "first\n" {

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"hash/fnv"
 	"io"
-	"os"
 	"path/filepath"
 	"reflect"
 	"slices"
@@ -21,6 +20,7 @@ import (
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/sim"
 	"gossiprpc/internal/needs"
+	"gossiprpc/internal/testfile"
 )
 
 var (
@@ -189,14 +189,9 @@ func TestStoredPlans(t *testing.T) {
 }
 
 func TestAPlanMayBeginWithAByteOrderMark(t *testing.T) {
-	stored, err := os.ReadFile("testdata/version2.json")
-	if err != nil {
-		t.Fatal(err)
-	}
+	stored := testfile.Read(t, "testdata/version2.json")
 	path := filepath.Join(t.TempDir(), "plan.json")
-	if err := os.WriteFile(path, append([]byte("\uFEFF"), stored...), 0o644); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, path, append([]byte("\uFEFF"), stored...))
 	if p, err := Load(path); err != nil || !reflect.DeepEqual(p, Draw(364).Plan()) {
 		t.Errorf("%v: %+v, want the plan of seed 364", err, p)
 	}
@@ -207,19 +202,14 @@ func TestUnreadablePlans(t *testing.T) {
 	if _, err := Replay(io.Discard, path); err == nil {
 		t.Error("a plan that is not there is no error")
 	}
-	stored, err := os.ReadFile("testdata/chaos-364.json")
-	if err != nil {
-		t.Fatal(err)
-	}
+	stored := testfile.Text(t, "testdata/chaos-364.json")
 	for text, want := range map[string]string{
 		`{"version": 7}`:               "not a plan of version 1 to 6",
 		`{}`:                           "not a plan of version 1 to 6",
 		`{"plan": {"protocol": "xy"}}`: `protocol "xy"`,
-		strings.ReplaceAll(string(stored), `"kind": "`, `"kind": "x`): "unknown word",
+		strings.ReplaceAll(stored, `"kind": "`, `"kind": "x`): "unknown word",
 	} {
-		if err := os.WriteFile(path, []byte(text), 0o644); err != nil {
-			t.Fatal(err)
-		}
+		testfile.Write(t, path, text)
 		if _, err := Replay(io.Discard, path); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%.40s: %v, want %q", text, err, want)
 		}

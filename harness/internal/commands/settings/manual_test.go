@@ -1,12 +1,12 @@
 package settings
 
 import (
-	"os"
 	"regexp"
 	"strings"
 	"testing"
 
 	"gossiprpc/harness/internal/support/targets"
+	"gossiprpc/internal/testfile"
 )
 
 // TestWhoIgnoresAnInvalidValue checks values that other software may have put into the environment.
@@ -38,11 +38,8 @@ func TestWhoIgnoresAnInvalidValue(t *testing.T) {
 
 // TestManualNamesTheIgnoredValues checks that the manual lists exactly the variables whose invalid values are ignored.
 func TestManualNamesTheIgnoredValues(t *testing.T) {
-	page, err := os.ReadFile("../../../../docs/SCENARIOS.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	listed := regexp.MustCompile(`other\s+software\s+may\s+use[^.]+`).FindString(string(page))
+	page := testfile.Text(t, "../../../../docs/SCENARIOS.md")
+	listed := regexp.MustCompile(`other\s+software\s+may\s+use[^.]+`).FindString(page)
 	for _, s := range allSettings() {
 		v, _ := From([]string{s.variable() + "=no-1"}).Plan("scenario:single") // most settings refuse it
 		ignored := strings.Contains(strings.Join(v.warnings, "\n"), "is ignored")

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"gossiprpc/harness/sim"
+	"gossiprpc/internal/testfile"
 )
 
 func TestMostNodes(t *testing.T) {
@@ -37,9 +38,7 @@ func TestNoFieldIsCalledUnusedOnCompose(t *testing.T) {
 	if err := os.Mkdir("config_files", 0o700); err != nil {
 		t.Fatal(err)
 	}
-	if err := os.WriteFile("config_files/config1.json", []byte(`{"detector":"phi","agree":true}`), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, "config_files/config1.json", `{"detector":"phi","agree":true}`)
 	for backend, want := range map[string]int{"compose": 0, "docker": 2} {
 		v, err := Input{}.With("BACKEND", backend).Plan("demo")
 		if _, unused := v.Configs(); err != nil || len(unused) != want {

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"gossiprpc/harness/internal/support/targets"
+	"gossiprpc/internal/testfile"
 )
 
 // samples has a valid value for each setting that has no default and does not take any text.
@@ -77,9 +78,7 @@ func TestOnlyTargetsWithAReportRemoveTheOldOne(t *testing.T) {
 	runs := t.TempDir()
 	report := filepath.Join(runs, "junit.xml")
 	for _, name := range slices.Concat(targets.Names(), reporting) {
-		if err := os.WriteFile(report, nil, 0o600); err != nil {
-			t.Fatal(err)
-		}
+		testfile.Write(t, report, "")
 		err := From([]string{"RUNS=" + runs, "NODES=0"}).Run(t.Context(), io.Discard, name, nil)
 		refused(t, name, err, "NODES=0")
 		if _, err := os.Stat(report); (err != nil) != slices.Contains(reporting, name) {

@@ -14,6 +14,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"gossiprpc/internal/needs"
+	"gossiprpc/internal/testfile"
 )
 
 // tiny returns a trial of a small module. One of the module's functions is covered by its
@@ -200,9 +201,7 @@ func tinyWith(t *testing.T, test string) Trial {
 	if err := os.CopyFS(trial.Root, os.DirFS("testdata/tiny")); err != nil {
 		t.Fatal(err)
 	}
-	if err := os.WriteFile(trial.Root+"/largest/more_test.go", []byte(test), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, trial.Root+"/largest/more_test.go", test)
 	return trial
 }
 

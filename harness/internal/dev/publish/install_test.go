@@ -13,6 +13,7 @@ import (
 
 	"gossiprpc/internal/buildinfo"
 	"gossiprpc/internal/needs"
+	"gossiprpc/internal/testfile"
 )
 
 // TestInstall installs the program by the module's public address, from a module proxy in a folder, and
@@ -63,11 +64,8 @@ func copyOf(t *testing.T, from string) string {
 		if name == "" || err != nil || !info.Mode().IsRegular() { // deleted files are still listed
 			continue
 		}
-		text, err := os.ReadFile(filepath.Join(from, name))
-		if err != nil {
-			t.Fatal(err)
-		}
-		write(t, filepath.Join(tree, name), string(text))
+		text := testfile.Text(t, filepath.Join(from, name))
+		testfile.Write(t, filepath.Join(tree, name), text)
 	}
 	git(t, tree, "init", "--quiet")
 	git(t, tree, "add", ".")
@@ -82,13 +80,10 @@ func offer(t *testing.T, proxy string, version module.Version, tree string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	goMod, err := os.ReadFile(filepath.Join(tree, "go.mod"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	write(t, filepath.Join(folder, "list"), version.Version+"\n")
-	write(t, filepath.Join(folder, version.Version+".info"), string(info))
-	write(t, filepath.Join(folder, version.Version+".mod"), string(goMod))
+	goMod := testfile.Text(t, filepath.Join(tree, "go.mod"))
+	testfile.Write(t, filepath.Join(folder, "list"), version.Version+"\n")
+	testfile.Write(t, filepath.Join(folder, version.Version+".info"), string(info))
+	testfile.Write(t, filepath.Join(folder, version.Version+".mod"), goMod)
 	packed, err := os.Create(filepath.Join(folder, version.Version+".zip"))
 	if err != nil {
 		t.Fatal(err)

@@ -3,7 +3,6 @@ package publish
 import (
 	"errors"
 	"io"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"strconv"
@@ -13,6 +12,7 @@ import (
 	"gossiprpc/harness/internal/commands/settings"
 	"gossiprpc/internal/buildinfo"
 	"gossiprpc/internal/needs"
+	"gossiprpc/internal/testfile"
 )
 
 func TestAddresses(t *testing.T) {
@@ -83,7 +83,7 @@ func repository(t *testing.T) string {
 		"cmd/main.go": "package main\n\nimport \"lab/text\"\n\nfunc main() { print(text.Text) }\n",
 		"text/a.go":   "package text\n\nconst Text = \"lab\"\n",
 	} {
-		write(t, filepath.Join(dir, name), text)
+		testfile.Write(t, filepath.Join(dir, name), text)
 	}
 	git(t, dir, "init", "--quiet", "--initial-branch=main")
 	git(t, dir, "config", "user.name", "You")
@@ -91,16 +91,6 @@ func repository(t *testing.T) string {
 	git(t, dir, "add", ".")
 	git(t, dir, "commit", "--quiet", "-m", "First")
 	return dir
-}
-
-func write(t *testing.T, file, text string) {
-	t.Helper()
-	if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
-		t.Fatal(err)
-	}
-	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
-		t.Fatal(err)
-	}
 }
 
 func git(t *testing.T, dir string, args ...string) string {
@@ -118,8 +108,8 @@ func git(t *testing.T, dir string, args ...string) string {
 func TestModule(t *testing.T) {
 	needs.Seconds(t)
 	dir, workspace := repository(t), t.TempDir()
-	write(t, filepath.Join(workspace, "go.mod"), "module other\n") // the clone is one of two modules
-	write(t, filepath.Join(workspace, "go.work"), "go 1.27.0\nuse .\nuse "+strconv.Quote(dir)+"\n")
+	testfile.Write(t, filepath.Join(workspace, "go.mod"), "module other\n") // the clone is one of two modules
+	testfile.Write(t, filepath.Join(workspace, "go.work"), "go 1.27.0\nuse .\nuse "+strconv.Quote(dir)+"\n")
 	t.Setenv("GOWORK", filepath.Join(workspace, "go.work"))
 	publish := func() string {
 		t.Helper()
@@ -141,7 +131,7 @@ func TestModule(t *testing.T) {
 	if again := publish(); again != first {
 		t.Errorf("an unchanged module has a new commit")
 	}
-	write(t, filepath.Join(dir, "text/a.go"), "package text\n\nconst Text = \"lab/cmd\"\n")
+	testfile.Write(t, filepath.Join(dir, "text/a.go"), "package text\n\nconst Text = \"lab/cmd\"\n")
 	git(t, dir, "commit", "--quiet", "--all", "-m", "Second")
 	second := publish()
 	git(t, dir, "merge-base", "--is-ancestor", first, second)
@@ -162,17 +152,17 @@ func TestRefusals(t *testing.T) {
 		}
 	}
 	refused("lab", "missing dot")
-	write(t, filepath.Join(dir, "new.txt"), "")
+	testfile.Write(t, filepath.Join(dir, "new.txt"), "")
 	refused("example.org/lab", "commit or remove these changes first: ?? new.txt")
-	write(t, filepath.Join(dir, "new.txt"), "")
+	testfile.Write(t, filepath.Join(dir, "new.txt"), "")
 	git(t, dir, "add", ".")
 	git(t, dir, "commit", "--quiet", "-m", "Second")
-	write(t, filepath.Join(dir, "text/a.go"), "package text\n")
+	testfile.Write(t, filepath.Join(dir, "text/a.go"), "package text\n")
 	if err := Module(t.Context(), io.Discard, dir, "example.org/lab"); !errors.As(err, new(settings.WrongUse)) {
 		t.Errorf("changes that are not committed: %v", err)
 	}
 	git(t, dir, "checkout", "--quiet", ".")
-	write(t, filepath.Join(dir, "text/a.go"), "package text\n")
+	testfile.Write(t, filepath.Join(dir, "text/a.go"), "package text\n")
 	git(t, dir, "commit", "--quiet", "--all", "-m", "Broken")
 	if err := Module(t.Context(), io.Discard, dir, "example.org/lab"); err == nil || !strings.Contains(err.Error(), "undefined: text.Text") {
 		t.Errorf("a module that does not build: %v", err)

@@ -10,6 +10,7 @@ import (
 
 	"gossiprpc/internal/buildinfo"
 	"gossiprpc/internal/needs"
+	"gossiprpc/internal/testfile"
 )
 
 // small has the files of a repository that is laid out like this one. Its program writes a site and
@@ -44,7 +45,7 @@ func TestMake(t *testing.T) {
 	needs.Seconds(t)
 	origin := t.TempDir()
 	for name, text := range small {
-		write(t, filepath.Join(origin, name), text)
+		testfile.Write(t, filepath.Join(origin, name), text)
 	}
 	for _, args := range [][]string{
 		{"init", "--quiet"},
@@ -89,16 +90,6 @@ func TestMake(t *testing.T) {
 		"docs/API.md gossipnode gossiprpc monitor provider site/index.html source/go.mod"
 	if got := strings.Join(names, " "); got != want {
 		t.Errorf("got  %s\nwant %s", got, want)
-	}
-}
-
-func write(t *testing.T, file, text string) {
-	t.Helper()
-	if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
-		t.Fatal(err)
-	}
-	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
-		t.Fatal(err)
 	}
 }
 

@@ -10,30 +10,23 @@ import (
 	"testing"
 
 	"gossiprpc/internal/needs"
+	"gossiprpc/internal/testfile"
 )
 
 func write(t *testing.T, dir string, files map[string]string) {
 	t.Helper()
 	for name, text := range files {
 		path := filepath.Join(dir, name)
-		if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
-			t.Fatal(err)
-		}
-		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		testfile.Write(t, path, text)
 	}
 }
 
 func TestLicencesAreToldApart(t *testing.T) {
-	own, err := os.ReadFile("../../../../LICENSE")
-	if err != nil {
-		t.Fatal(err)
-	}
+	own := testfile.Text(t, "../../../../LICENSE")
 	const redistribution = "Redistribution and use in source and binary forms, with or without modification, are " +
 		"permitted... in binary form must reproduce the above copyright notice "
 	for text, want := range map[string]string{
-		string(own):    "MIT",
+		own:            "MIT",
 		redistribution: "BSD-2-Clause",
 		redistribution + "nor the names of its contributors may be used to\nendorse or promote products derived from\n this software": "BSD-3-Clause",
 		"GNU GENERAL PUBLIC LICENSE Version 3": "GPL",

@@ -21,6 +21,7 @@ import (
 	"gossiprpc/harness/internal/trial"
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/needs"
+	"gossiprpc/internal/testfile"
 )
 
 func TestChoose(t *testing.T) {
@@ -255,10 +256,7 @@ func TestInRealTime(t *testing.T) {
 	if len(logs) != 1 || !strings.Contains(out.String(), "logs in "+filepath.Dir(filepath.Dir(logs[0]))) {
 		t.Errorf("logs of memberlist under loss: %v, %v; want one, and its folder in\n%s", logs, err, &out)
 	}
-	text, err := os.ReadFile(filepath.Join(folder, "compare-4-real.csv"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	text := testfile.Read(t, filepath.Join(folder, "compare-4-real.csv"))
 	rows, err := csv.NewReader(bytes.NewReader(text)).ReadAll()
 	const head = "contestant,verdict_by,nodes,loss,slow,verdict_s,false_verdicts,cores,lost_messages,command\n"
 	if err != nil || len(rows) != 1+3*3 || !bytes.HasPrefix(text, []byte(head)) {

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"io"
 	"io/fs"
-	"os"
 	"path/filepath"
 	"regexp"
 	"runtime"
@@ -18,6 +17,7 @@ import (
 	"gossiprpc/harness/internal/commands/settings"
 	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/harness/internal/trial"
+	"gossiprpc/internal/testfile"
 )
 
 // TestInterrupted presses Ctrl-C in the fourth run of the second contestant.
@@ -56,11 +56,8 @@ func TestInterrupted(t *testing.T) {
 	}
 	texts := map[string]string{"the output": out.String()}
 	for _, file := range []string{"compare-4.svg", "compare-4-how.txt"} {
-		text, err := os.ReadFile(filepath.Join(folder, file))
-		if err != nil {
-			t.Fatal(err)
-		}
-		texts[file] = regexp.MustCompile(`<[^>]*>`).ReplaceAllString(string(text), " ")
+		text := testfile.Text(t, filepath.Join(folder, file))
+		texts[file] = regexp.MustCompile(`<[^>]*>`).ReplaceAllString(text, " ")
 	}
 	const want = "Partial: 8 of 20 runs have finished. Each result comes from 5 runs (random), 3 runs (rr) or 0 runs " +
 		"(all others), with seeds from 1."

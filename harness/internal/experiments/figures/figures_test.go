@@ -24,6 +24,7 @@ import (
 	"gossiprpc/harness/internal/trial"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/internal/needs"
+	"gossiprpc/internal/testfile"
 )
 
 var update = flag.Bool("update", false, "rewrite golden files")
@@ -42,15 +43,9 @@ func TestGolden(t *testing.T) {
 	if err := writeSeries(folder, "quality", qualityColumns, all); err != nil {
 		t.Fatal(err)
 	}
-	got, err := os.ReadFile(filepath.Join(folder, "quality.csv"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	want, err := os.ReadFile(golden)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if string(got) != string(want) {
+	got := testfile.Read(t, filepath.Join(folder, "quality.csv"))
+	want := testfile.Text(t, golden)
+	if string(got) != want {
 		t.Errorf("not as in %s (-update rewrites it; its diff is to be understood):\n%s", golden, got)
 	}
 }
@@ -152,10 +147,7 @@ func TestMake(t *testing.T) {
 	if !strings.Contains(out.String(), "figures in") {
 		t.Errorf("said %q", out.String())
 	}
-	cases, err := os.ReadFile(filepath.Join(s.Folder, "cases.csv"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	cases := testfile.Read(t, filepath.Join(s.Folder, "cases.csv"))
 	for _, name := range protocol.Names() {
 		for _, begun := range []string{"at rest", "just joined"} {
 			if row := "\nsim," + name + ",arrival," + begun + ",1,8,"; !strings.Contains(string(cases), row) {
@@ -204,10 +196,7 @@ func TestGrowth(t *testing.T) {
 		if err := DrawGrowth(folder, "x", "a title", "a note", []Growth{g}); err != nil {
 			t.Fatal(err)
 		}
-		text, err := os.ReadFile(filepath.Join(folder, "x.svg"))
-		if err != nil {
-			t.Fatal(err)
-		}
+		text := testfile.Read(t, filepath.Join(folder, "x.svg"))
 		for _, want := range []string{"a title", "a note", "all nodes", "monitor", "provider", "joined", "death found", "bound"} {
 			if !strings.Contains(string(text), want+"</text>") {
 				t.Errorf("the figure does not say %q", want)
@@ -245,9 +234,7 @@ func TestDraw(t *testing.T) {
 func TestInterruptedFigures(t *testing.T) {
 	o := DefaultOptions()
 	o.Folder = t.TempDir()
-	if err := os.WriteFile(filepath.Join(o.Folder, "quality.png"), []byte("old"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, filepath.Join(o.Folder, "quality.png"), "old")
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	if err := Make(ctx, io.Discard, o); !errors.Is(err, context.Canceled) {

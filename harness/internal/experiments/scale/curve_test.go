@@ -16,6 +16,7 @@ import (
 	"gossiprpc/harness/internal/commands/settings"
 	"gossiprpc/harness/internal/experiments/figures"
 	"gossiprpc/harness/internal/support/terminal"
+	"gossiprpc/internal/testfile"
 )
 
 func TestSizes(t *testing.T) {
@@ -53,10 +54,7 @@ func TestCurve(t *testing.T) {
 	if want := filepath.Join(folder, "scale-brr.csv"); !strings.Contains(out.String(), want) {
 		t.Errorf("%q does not name %s", &out, want)
 	}
-	text, err := os.ReadFile(filepath.Join(folder, "scale-brr.csv"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	text := testfile.Read(t, filepath.Join(folder, "scale-brr.csv"))
 	want := "nodes,joined_s,death_s,bound_s,sent_bytes_s,nodes_cores,nodes_bytes,monitor_cores,monitor_bytes,provider_cores,provider_bytes\n" +
 		"8,1.5,30,42,2048,0.5000,80000000,0.2500,7000000,0.0100,5000000\n" +
 		"32,1.5,30,42,2048,1.0000,80000000,0.2500,7000000,0.0100,5000000\n"

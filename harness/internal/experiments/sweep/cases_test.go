@@ -9,6 +9,7 @@ import (
 
 	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/harness/scenario"
+	"gossiprpc/internal/testfile"
 )
 
 // victimsBySeed measures a script with two protocols. It returns for each row the victims that the monitor reported.
@@ -53,9 +54,7 @@ func TestACopyOfACaseKillsTheLastNode(t *testing.T) {
 		t.Fatal("no script, or no folder for it:", err)
 	}
 	for _, file := range []string{"single.txt", shippedFile("single")} {
-		if err := os.WriteFile(file, append(text, "# mine\n"...), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		testfile.Write(t, file, append(text, "# mine\n"...))
 		if got := slices.Compact(slices.Concat(victimsBySeed(t, file)...)); !slices.Equal(got, []string{"node4"}) {
 			t.Errorf("%s: victims %q, want only node4", file, got)
 		}

@@ -3,7 +3,6 @@ package sweep
 import (
 	"io"
 	"math"
-	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -12,6 +11,7 @@ import (
 	"gossiprpc/harness/internal/commands/settings"
 	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/harness/scenario"
+	"gossiprpc/internal/testfile"
 )
 
 // runShipped measures a built-in script in a new working directory, and returns what it has printed.
@@ -117,9 +117,7 @@ func TestAllCasesRunEachProtocolUnlessOneIsChosen(t *testing.T) {
 
 func TestAFileNamedAllIsAScript(t *testing.T) {
 	t.Chdir(t.TempDir())
-	if err := os.WriteFile("all", []byte(oneDeath), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, "all", oneDeath)
 	if s, err := newNamedSweep(t.Context(), io.Discard, input(""), "all", nil); err != nil || len(s.Points) != 1 {
 		t.Errorf("%v, want the one row of the file", err)
 	}

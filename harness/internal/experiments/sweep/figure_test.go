@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"html"
 	"io"
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -17,6 +16,7 @@ import (
 	"gossiprpc/harness/internal/experiments/description"
 	"gossiprpc/harness/internal/trial"
 	"gossiprpc/internal/needs"
+	"gossiprpc/internal/testfile"
 )
 
 var svgText = regexp.MustCompile(`>([^<]*)</text>`)
@@ -26,9 +26,7 @@ func plotted(t *testing.T, name, flags, plot string, vary ...string) (figure, pr
 	t.Helper()
 	t.Chdir(t.TempDir())
 	if strings.HasPrefix(name, "cluster") {
-		if err := os.WriteFile("mine.txt", []byte(name), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		testfile.Write(t, "mine.txt", name)
 		name = "mine.txt"
 	}
 	var out strings.Builder
@@ -41,10 +39,7 @@ func plotted(t *testing.T, name, flags, plot string, vary ...string) (figure, pr
 // figureText returns the texts in the figure of a script.
 func figureText(t *testing.T, name string) (figure string) {
 	t.Helper()
-	svg, err := os.ReadFile(filepath.Join("figures", "measure-"+name+".svg"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	svg := testfile.Read(t, filepath.Join("figures", "measure-"+name+".svg"))
 	for _, match := range svgText.FindAllSubmatch(svg, -1) {
 		figure += " " + html.UnescapeString(string(match[1]))
 	}

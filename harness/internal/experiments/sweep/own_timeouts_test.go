@@ -1,18 +1,15 @@
 package sweep
 
 import (
-	"os"
 	"strings"
 	"testing"
+
+	"gossiprpc/internal/testfile"
 )
 
 func readPlot(t *testing.T, name string) string {
 	t.Helper()
-	svg, err := os.ReadFile("figures/" + name + ".svg")
-	if err != nil {
-		t.Fatal(err)
-	}
-	return string(svg)
+	return testfile.Text(t, "figures/"+name+".svg")
 }
 
 func TestTFailIsCalledATimeoutOnlyWhereItIsOne(t *testing.T) {

@@ -16,15 +16,14 @@ import (
 	"gossiprpc/harness/internal/commands"
 	"gossiprpc/harness/internal/commands/settings"
 	"gossiprpc/harness/internal/support/terminal"
+	"gossiprpc/internal/testfile"
 )
 
 // run measures a script in a new working directory, and returns what it has printed.
 func run(t *testing.T, script, flags string, vary ...string) (string, error) {
 	t.Helper()
 	t.Chdir(t.TempDir())
-	if err := os.WriteFile("mine.txt", []byte(script), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, "mine.txt", script)
 	var out strings.Builder
 	err := Run(t.Context(), &out, settings.From(strings.Fields(flags)), "mine.txt", vary, nil, "")
 	return out.String(), err

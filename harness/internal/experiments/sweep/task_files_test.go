@@ -2,7 +2,6 @@ package sweep
 
 import (
 	"io"
-	"os"
 	"path/filepath"
 	"strings"
 	"sync"
@@ -10,6 +9,7 @@ import (
 
 	"gossiprpc/harness/internal/commands/settings"
 	"gossiprpc/internal/needs"
+	"gossiprpc/internal/testfile"
 )
 
 // TestParallelSweepsKeepTheirFiles runs sweeps of the same name in one folder, as a shell loop with & does.
@@ -32,11 +32,7 @@ func TestParallelSweepsKeepTheirFiles(t *testing.T) {
 	}
 	for _, set := range append(earlier, folder) {
 		read := func(ending string) string {
-			text, err := os.ReadFile(filepath.Join(set, "measure-single"+ending))
-			if err != nil {
-				t.Fatal(err)
-			}
-			return string(text)
+			return testfile.Text(t, filepath.Join(set, "measure-single"+ending))
 		}
 		_, rest, _ := strings.Cut(read("-runs.csv"), "--rerun-seed=")
 		want := "(seed " + rest[:1] + ")"

@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"golang.org/x/sync/errgroup"
+
+	"gossiprpc/internal/testfile"
 )
 
 // testPool is a [Pool] that starts the last job first, and notes what the jobs return.
@@ -69,15 +71,12 @@ func (p *testPool) grade(t *testing.T, o Options) []Result {
 // wantOrder checks the names in some results, and in the CSV file.
 func wantOrder(t *testing.T, o Options, results []Result, want ...string) {
 	t.Helper()
-	sheet, err := os.ReadFile(filepath.Join(o.Folder, CSVFile))
-	if err != nil {
-		t.Fatal(err)
-	}
+	sheet := testfile.Text(t, filepath.Join(o.Folder, CSVFile))
 	var returned, written []string
 	for _, r := range results {
 		returned = append(returned, r.Name)
 	}
-	for _, line := range slices.Collect(strings.Lines(string(sheet)))[1:] {
+	for _, line := range slices.Collect(strings.Lines(sheet))[1:] {
 		name, _, _ := strings.Cut(line, ",")
 		written = append(written, name)
 	}

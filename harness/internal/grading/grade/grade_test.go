@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"gossiprpc/internal/needs"
+	"gossiprpc/internal/testfile"
 )
 
 // The test program plays gossiprpc when this variable is set.
@@ -128,10 +129,7 @@ func TestConfinement(t *testing.T) {
 		t.Skip("only Linux can confine programs")
 	}
 	port := outsidePort(t)
-	secret := filepath.Join(t.TempDir(), "secret")
-	if err := os.WriteFile(secret, []byte("secret\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	secret := testfile.Temp(t, "secret", "secret\n")
 	t.Setenv("TOKEN", "secret")
 	class := t.TempDir()
 	results, _ := grade(
@@ -185,10 +183,7 @@ func TestFilesLimit(t *testing.T) {
 func TestTextsStayText(t *testing.T) {
 	needs.Unix(t, "sh")
 	results, folder := grade(t, usualLimits, submit(t, t.TempDir(), "=1+1<b>", `printf '<script>\033[31m\n'; exit 1`))
-	web, err := os.ReadFile(filepath.Join(folder, HTMLFile))
-	if err != nil {
-		t.Fatal(err)
-	}
+	web := testfile.Read(t, filepath.Join(folder, HTMLFile))
 	for _, tag := range []string{"<b>", "<script>", "\x1b"} {
 		if bytes.Contains(web, []byte(tag)) {
 			t.Errorf("%s contains %q from a submission", HTMLFile, tag)

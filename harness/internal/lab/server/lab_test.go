@@ -19,6 +19,7 @@ import (
 	"gossiprpc/harness/internal/replay"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/sim"
+	"gossiprpc/internal/testfile"
 	"gossiprpc/internal/viewer"
 )
 
@@ -66,10 +67,7 @@ func TestExportedPageHoldsTheWholeRun(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	page, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
+	page := testfile.Read(t, path)
 	found := element.FindSubmatch(page)
 	if found == nil {
 		t.Fatalf("no record in %s", path)
@@ -105,10 +103,7 @@ func TestExportOfAnOlderRun(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	page, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
+	page := testfile.Read(t, path)
 	stream := unpack(t, string(element.FindSubmatch(page)[1]))
 	for _, want := range []string{
 		`"k":"act","what":"kill","nodes":[7]`, `"k":"verdict","node":7,"failed":true`, `"k":"case","n":1,"what":"end"`,
@@ -227,14 +222,9 @@ func TestDamagedRecord(t *testing.T) {
 		t.Fatal(err)
 	}
 	path := filepath.Join(folder, "records", "node2-1.rec")
-	record, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
+	record := testfile.Read(t, path)
 	record[len(record)/2] ^= 0x40
-	if err := os.WriteFile(path, record, 0o644); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, path, record)
 	if _, err := Export(t.Context(), folder); err == nil || !strings.Contains(err.Error(), "node2-1.rec") {
 		t.Errorf("error %v: want one that names the record", err)
 	}
@@ -285,9 +275,7 @@ func TestOnlyHere(t *testing.T) {
 func TestOpenSaysWhatItTakes(t *testing.T) {
 	for name, want := range map[string]string{"results.txt": "want a run's folder", "x.rec": "damaged recording"} {
 		file := filepath.Join(t.TempDir(), name)
-		if err := os.WriteFile(file, []byte("------------- Consensus Achieved --------------\n"), 0o644); err != nil {
-			t.Fatal(err)
-		}
+		testfile.Write(t, file, "------------- Consensus Achieved --------------\n")
 		err := Open(t.Context(), []string{file}, func(string) { t.Fatalf("%s is shown", name) })
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v, want %q", name, err, want)

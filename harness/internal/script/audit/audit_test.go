@@ -3,7 +3,6 @@ package audit_test
 import (
 	"fmt"
 	"math/rand/v2"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -15,6 +14,7 @@ import (
 	"gossiprpc/harness/sim"
 	"gossiprpc/internal/machine"
 	"gossiprpc/internal/needs"
+	"gossiprpc/internal/testfile"
 )
 
 const deathAndReturn = "\nexpect rules\nsleep 60s\nkill node8\nawait dead node8\nrestart node8\nsleep 10s\n"
@@ -76,10 +76,7 @@ func TestRulesApplyWhereTheirAssumptionsHold(t *testing.T) {
 func TestScriptsOptIn(t *testing.T) {
 	for line, want := range map[string]bool{"expect rules": true, "# expect rules": false} {
 		out := run(t, options(t), "cluster 4 rr\nsleep 20s\n"+line+"\n")
-		text, err := os.ReadFile(filepath.Join(out.Folder, "verdict.json"))
-		if err != nil {
-			t.Fatal(err)
-		}
+		text := testfile.Read(t, filepath.Join(out.Folder, "verdict.json"))
 		if strings.Contains(string(text), `"rule": "targets"`) != want || (out.Verdict == harness.Pass) != want {
 			t.Errorf("with %q, verdict.json is:\n%s", line, text)
 		}

@@ -1,0 +1,43 @@
+// Package testfile reads and writes files for tests. An error ends the test.
+package testfile
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+)
+
+// Read returns the content of a file.
+func Read(tb testing.TB, path string) []byte {
+	tb.Helper()
+	content, err := os.ReadFile(path)
+	if err != nil {
+		tb.Fatal(err)
+	}
+	return content
+}
+
+// Text returns the content of a file as a string.
+func Text(tb testing.TB, path string) string {
+	tb.Helper()
+	return string(Read(tb, path))
+}
+
+// Write creates or replaces a file, and creates its folder if necessary. Only the owner can read a new file.
+func Write[T string | []byte](tb testing.TB, path string, content T) {
+	tb.Helper()
+	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
+		tb.Fatal(err)
+	}
+	if err := os.WriteFile(path, []byte(content), 0o600); err != nil {
+		tb.Fatal(err)
+	}
+}
+
+// Temp writes a file into a new temporary folder, and returns its path.
+func Temp(tb testing.TB, name, text string) string {
+	tb.Helper()
+	path := filepath.Join(tb.TempDir(), name)
+	Write(tb, path, text)
+	return path
+}
