@@ -230,10 +230,7 @@ func start(t *testing.T, l net.Listener, run func(ctx context.Context, l net.Lis
 
 func serve(t *testing.T, at string, methods xmlrpc.Methods) running {
 	t.Helper()
-	server, err := xmlrpc.NewServer(methods, xmlrpc.DefaultServerOptions())
-	if err != nil {
-		t.Fatal(err)
-	}
+	server := xmlrpctest.NewServer(t, methods, xmlrpc.DefaultServerOptions())
 	return start(t, listen(t, at), func(ctx context.Context, l net.Listener) error { return server.Serve(ctx, l) })
 }
 
@@ -368,11 +365,7 @@ func TestNodeSaysWhatItAwaits(t *testing.T) {
 		p := gossip.Address(providerAt.Addr().String())
 		providerAt.Close()
 		n1 := node(t, anyPort, "", m.address, p)
-		client, err := xmlrpc.NewClient(clientOptions())
-		if err != nil {
-			t.Fatal(err)
-		}
-		t.Cleanup(client.Close)
+		client := xmlrpctest.NewClient(t, clientOptions())
 		says := func(of running, want string) func() bool {
 			return func() bool {
 				what, err := wire.Node{Client: client, HostPort: string(of.address)}.Awaits(t.Context())
@@ -428,11 +421,7 @@ func TestASlowNameHoldsUpNobodyElse(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	client, err := xmlrpc.NewClient(clientOptions())
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(client.Close)
+	client := xmlrpctest.NewClient(t, clientOptions())
 	for _, name := range []string{"here.test", "gone.test"} {
 		from := gossip.Address(net.JoinHostPort(name, port))
 		hello := gossip.Syn{ClusterID: gossip.ClusterID, Digest: gossip.Digest{{Address: from, AppVersion: 1}}}

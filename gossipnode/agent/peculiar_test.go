@@ -11,11 +11,11 @@ import (
 	"testing"
 	"time"
 
-	"gossiprpc/gossipnode/agent"
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/machine"
 	"gossiprpc/internal/wire"
 	"gossiprpc/internal/xmlrpc"
+	"gossiprpc/internal/xmlrpc/xmlrpctest"
 )
 
 // The tests in this file show that odd behaviour of originals does not harm a node. A third node
@@ -48,8 +48,8 @@ func newPairAt(
 	t.Helper()
 	p := &pair{monitor: m}
 	provider := serve(t, anyPort, wire.ProviderMethods(&providerDouble{})).address
-	p.a = fastNode(t, "", monitor, provider)
-	p.b = fastNode(t, p.a.address, monitor, provider)
+	p.a = node(t, anyPort, "", monitor, provider)
+	p.b = node(t, anyPort, p.a.address, monitor, provider)
 	p.stranger = start(t, listen(t, anyPort), func(ctx context.Context, l net.Listener) error {
 		var conns sync.WaitGroup
 		defer conns.Wait()
@@ -77,16 +77,6 @@ func newPairAt(
 		return m.trusts(p.a.address, p.b.address)() && m.trusts(p.b.address, p.a.address)()
 	})
 	return p
-}
-
-func fastNode(t *testing.T, seed, monitor, provider gossip.Address) running {
-	t.Helper()
-	l := listen(t, anyPort)
-	a, err := agent.New(config(l, seed, monitor, provider))
-	if err != nil {
-		t.Fatal(err)
-	}
-	return start(t, l, a.Run)
 }
 
 // tell sends a message from the stranger to both nodes.
@@ -303,10 +293,7 @@ func TestTroublesomeMonitor(t *testing.T) {
 	inMemory(t, func(t *testing.T) {
 		m := newMonitorDouble()
 		methods := wire.MonitorMethods(m)
-		inner, err := xmlrpc.NewServer(methods, xmlrpc.DefaultServerOptions())
-		if err != nil {
-			t.Fatal(err)
-		}
+		inner := xmlrpctest.NewServer(t, methods, xmlrpc.DefaultServerOptions())
 		var mu sync.Mutex
 		calls := 0
 		heartbeat := methods["setheartbeatTime"]

@@ -22,6 +22,7 @@ import (
 	"gossiprpc/internal/testfile"
 	"gossiprpc/internal/wire"
 	"gossiprpc/internal/xmlrpc"
+	"gossiprpc/internal/xmlrpc/xmlrpctest"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -118,12 +119,8 @@ func TestConsoleClosedIsNoError(t *testing.T) {
 	port := needs.Port(t)
 	s := begin(t, alone(t, port, "--config", configFile(t, `{}`))...)
 	s.keys.Close()
-	client, err := xmlrpc.NewClient(xmlrpc.DefaultClientOptions())
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer client.Close()
-	_, err = wire.Do(t.Context(), client, gossip.Address(fmt.Sprintf("127.0.0.1:%d", port)),
+	client := xmlrpctest.NewClient(t, xmlrpc.DefaultClientOptions())
+	_, err := wire.Do(t.Context(), client, gossip.Address(fmt.Sprintf("127.0.0.1:%d", port)),
 		machine.Message{From: "a:1", Message: gossip.Gossip{}})
 	var fault *xmlrpc.Fault
 	if !errors.As(err, &fault) || !strings.Contains(fault.Text, "waiting for the provider") {
@@ -140,10 +137,7 @@ func TestCollect(t *testing.T) {
 	t.Chdir(t.TempDir())
 	providerPort, port := needs.Port(t), needs.Port(t)
 	self := gossip.Address(fmt.Sprintf("127.0.0.1:%d", port))
-	server, err := xmlrpc.NewServer(wire.ProviderMethods(oneNode(self)), xmlrpc.DefaultServerOptions())
-	if err != nil {
-		t.Fatal(err)
-	}
+	server := xmlrpctest.NewServer(t, wire.ProviderMethods(oneNode(self)), xmlrpc.DefaultServerOptions())
 	l, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", providerPort))
 	if err != nil {
 		t.Fatal(err)
@@ -198,11 +192,7 @@ func TestWithoutConfigItWritesOne(t *testing.T) {
 }
 
 func TestBadInput(t *testing.T) {
-	taken, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer taken.Close()
+	taken := xmlrpctest.Listen(t)
 	for _, c := range []struct {
 		name string
 		args []string

@@ -12,6 +12,7 @@ import (
 	"gossiprpc/internal/needs"
 	"gossiprpc/internal/wire"
 	"gossiprpc/internal/xmlrpc"
+	"gossiprpc/internal/xmlrpc/xmlrpctest"
 )
 
 var dns = namestest.Install()
@@ -51,11 +52,7 @@ func (s *site) start(name string, seeds ...string) *session {
 // formsOneCluster waits until each node lists all nodes as alive, and nothing else.
 func (s *site) formsOneCluster() {
 	s.Helper()
-	client, err := xmlrpc.NewClient(xmlrpc.DefaultClientOptions())
-	if err != nil {
-		s.Fatal(err)
-	}
-	defer client.Close()
+	client := xmlrpctest.NewClient(s, xmlrpc.DefaultClientOptions())
 	for _, name := range s.names {
 		eventually(s.T, name+" lists exactly the running nodes", func() bool {
 			v, err := wire.Node{Client: client, HostPort: name}.Verdicts(s.Context())

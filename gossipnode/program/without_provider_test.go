@@ -15,6 +15,7 @@ import (
 	"gossiprpc/internal/needs"
 	"gossiprpc/internal/wire"
 	"gossiprpc/internal/xmlrpc"
+	"gossiprpc/internal/xmlrpc/xmlrpctest"
 )
 
 // TestNodesDecide runs three nodes without monitor and provider. One ends, and the others say so.
@@ -27,11 +28,7 @@ func TestNodesDecide(t *testing.T) {
 		nodes = append(nodes, begin(t, "--port", fmt.Sprint(port), "--bind", "127.0.0.1", "--advertise", "127.0.0.1",
 			"--agree", "--protocol", "rr", "--profile", "lan", "--seeds", address(0)+","+address(1)))
 	}
-	client, err := xmlrpc.NewClient(xmlrpc.DefaultClientOptions())
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer client.Close()
+	client := xmlrpctest.NewClient(t, xmlrpc.DefaultClientOptions())
 	verdicts := func(by int) (v wire.Verdicts, third wire.Verdict) {
 		v, err := wire.Node{Client: client, HostPort: address(by)}.Verdicts(t.Context())
 		if err != nil {

@@ -17,6 +17,7 @@ import (
 	"gossiprpc/internal/needs"
 	"gossiprpc/internal/wire"
 	"gossiprpc/internal/xmlrpc"
+	"gossiprpc/internal/xmlrpc/xmlrpctest"
 )
 
 // counter is a machine that counts the calls that reach it.
@@ -62,14 +63,8 @@ func serve(t *testing.T, gate *Gate) served {
 	nodeAndMonitor := wire.MonitorMethods(anything{host: h})
 	maps.Copy(nodeAndMonitor, wire.NodeMethods(h))
 	for i, methods := range []xmlrpc.Methods{nodeAndMonitor, wire.ProviderMethods(h)} {
-		server, err := xmlrpc.NewServer(methods, gate.Server(xmlrpc.DefaultServerOptions()))
-		if err != nil {
-			t.Fatal(err)
-		}
-		l, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			t.Fatal(err)
-		}
+		server := xmlrpctest.NewServer(t, methods, gate.Server(xmlrpc.DefaultServerOptions()))
+		l := xmlrpctest.Listen(t)
 		s.server[i] = gossip.Address(l.Addr().String())
 		go func() { ended <- server.Serve(ctx, gate.Listen(l)) }()
 	}
@@ -90,16 +85,12 @@ func (s served) send(t *testing.T, from string, r machine.Request) error {
 	options := xmlrpc.DefaultClientOptions()
 	d := &net.Dialer{LocalAddr: &net.TCPAddr{IP: net.ParseIP(from)}}
 	options.Dial = d.DialContext
-	client, err := xmlrpc.NewClient(options)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer client.Close()
+	client := xmlrpctest.NewClient(t, options)
 	to := s.server[0]
 	if _, joins := r.(machine.Join); joins {
 		to = s.server[1]
 	}
-	_, err = wire.Do(t.Context(), client, to, r)
+	_, err := wire.Do(t.Context(), client, to, r)
 	return err
 }
 

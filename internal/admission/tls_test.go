@@ -23,6 +23,7 @@ import (
 	"gossiprpc/internal/testfile"
 	"gossiprpc/internal/wire"
 	"gossiprpc/internal/xmlrpc"
+	"gossiprpc/internal/xmlrpc/xmlrpctest"
 )
 
 // lab is a folder with a CA and certificates that it issued.
@@ -73,12 +74,7 @@ func client(t *testing.T, g *Gate, from string) *xmlrpc.Client {
 		}
 		return d.DialContext(ctx, network, net.JoinHostPort("127.0.0.1", port))
 	}
-	c, err := xmlrpc.NewClient(g.Client(options))
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(c.Close)
-	return c
+	return xmlrpctest.NewClient(t, g.Client(options))
 }
 
 // named returns the address of s with host in place of its IP address.

@@ -22,6 +22,7 @@ import (
 	"gossiprpc/internal/needs"
 	"gossiprpc/internal/spool"
 	"gossiprpc/internal/xmlrpc"
+	"gossiprpc/internal/xmlrpc/xmlrpctest"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -59,11 +60,7 @@ func run(t *testing.T, s *script) rig {
 	t.Helper()
 	s.events = make(chan machine.Event, 1000)
 	options := xmlrpc.DefaultClientOptions()
-	client, err := xmlrpc.NewClient(options)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(client.Close)
+	client := xmlrpctest.NewClient(t, options)
 	out := &needs.Buffer{}
 	h := host.New(s, host.Options{Peers: client, Servers: client, Out: out, Logger: slog.New(slog.DiscardHandler)})
 	ctx, cancel := context.WithCancel(t.Context())

@@ -3,7 +3,6 @@ package wire
 import (
 	"errors"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -29,20 +28,6 @@ func captured(t *testing.T, call string) (method string, args []xmlrpc.Value) {
 	return method, args
 }
 
-// sorted returns v with sorted struct members, because a Python dict is compared without its order.
-func sorted(v xmlrpc.Value) xmlrpc.Value {
-	v.Items = slices.Clone(v.Items)
-	for i := range v.Items {
-		v.Items[i] = sorted(v.Items[i])
-	}
-	v.Members = slices.Clone(v.Members)
-	for i := range v.Members {
-		v.Members[i].Value = sorted(v.Members[i].Value)
-	}
-	slices.SortFunc(v.Members, func(a, b xmlrpc.Member) int { return strings.Compare(a.Name, b.Name) })
-	return v
-}
-
 // TestCapturedCalls checks that Python reads a captured call and our copy of it alike.
 func TestCapturedCalls(t *testing.T) {
 	python := xmlrpctest.NewPythonReferee(t)
@@ -66,7 +51,7 @@ func TestCapturedCalls(t *testing.T) {
 			t.Fatal(err)
 		}
 		gotMethod, got, err := python.Load(t, ours)
-		if diff := same(sorted(xmlrpc.ArrayValue(want...)), sorted(xmlrpc.ArrayValue(got...))); err != nil || gotMethod != wantMethod || diff != "" {
+		if diff := same(xmlrpctest.Sorted(xmlrpc.ArrayValue(want...)), xmlrpctest.Sorted(xmlrpc.ArrayValue(got...))); err != nil || gotMethod != wantMethod || diff != "" {
 			t.Errorf("%s: %s, %v%s", name, gotMethod, err, diff)
 		}
 	}
@@ -174,7 +159,7 @@ func TestSendToPython(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if diff := same(sorted(xmlrpc.ArrayValue(args...)), sorted(got)); diff != "" {
+		if diff := same(xmlrpctest.Sorted(xmlrpc.ArrayValue(args...)), xmlrpctest.Sorted(got)); diff != "" {
 			t.Errorf("%s: %s", name, diff)
 		}
 	}
@@ -197,12 +182,12 @@ func TestPythonCallsNode(t *testing.T) {
 			t.Fatal(name, v, err)
 		}
 		again := parsed(plain, machine.Message{From: r.from, Message: r.message})
-		if err != nil || same(sorted(xmlrpc.ArrayValue(args...)), sorted(xmlrpc.ArrayValue(again...))) != "" {
+		if err != nil || same(xmlrpctest.Sorted(xmlrpc.ArrayValue(args...)), xmlrpctest.Sorted(xmlrpc.ArrayValue(again...))) != "" {
 			t.Errorf(
 				"%s: %v%s",
 				name,
 				err,
-				same(sorted(xmlrpc.ArrayValue(args...)), sorted(xmlrpc.ArrayValue(again...))),
+				same(xmlrpctest.Sorted(xmlrpc.ArrayValue(args...)), xmlrpctest.Sorted(xmlrpc.ArrayValue(again...))),
 			)
 		}
 	}

@@ -15,6 +15,7 @@ import (
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/machine"
 	"gossiprpc/internal/xmlrpc"
+	"gossiprpc/internal/xmlrpc/xmlrpctest"
 )
 
 // unknownMethod has the faults with which servers answer the call of a method that they lack.
@@ -98,11 +99,7 @@ func foreignServer(
 		fmt.Fprint(w, xmlrpc.AnswerStart+"<value><array><data></data></array></value>"+xmlrpc.AnswerEnd)
 	}))
 	t.Cleanup(server.Close)
-	c, err := xmlrpc.NewClient(xmlrpc.DefaultClientOptions())
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(c.Close)
+	c := xmlrpctest.NewClient(t, xmlrpc.DefaultClientOptions())
 	return c, server.Listener.Addr().String(), func() string {
 		mu.Lock()
 		defer mu.Unlock()

@@ -11,6 +11,7 @@ import (
 
 	"gossiprpc/internal/testfile"
 	"gossiprpc/internal/xmlrpc"
+	"gossiprpc/internal/xmlrpc/xmlrpctest"
 )
 
 // FuzzServer posts arbitrary documents. It checks that the status is one that the server sends on purpose,
@@ -33,10 +34,7 @@ func FuzzServer(f *testing.F) {
 	for _, more := range []xmlrpc.Methods{NodeMethods(r), ProviderMethods(r)} {
 		maps.Copy(methods, more)
 	}
-	server, err := xmlrpc.NewServer(methods, xmlrpc.DefaultServerOptions())
-	if err != nil {
-		f.Fatal(err)
-	}
+	server := xmlrpctest.NewServer(f, methods, xmlrpc.DefaultServerOptions())
 	f.Fuzz(func(t *testing.T, document []byte, packed bool) {
 		r.told = nil
 		request := httptest.NewRequest(http.MethodPost, "/RPC2", bytes.NewReader(document))

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"net"
 	"runtime"
 	"sync"
 	"testing"
@@ -13,6 +12,7 @@ import (
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/machine"
 	"gossiprpc/internal/xmlrpc"
+	"gossiprpc/internal/xmlrpc/xmlrpctest"
 )
 
 // recorder is a node, a monitor and a provider. It records the requests it gets and answers with
@@ -106,28 +106,18 @@ func serve(t *testing.T, m xmlrpc.Methods) (hostport string, c *xmlrpc.Client) {
 	t.Helper()
 	o := xmlrpc.DefaultServerOptions()
 	o.Logger = slog.New(slog.DiscardHandler)
-	s, err := xmlrpc.NewServer(m, o)
-	if err != nil {
-		t.Fatal(err)
-	}
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	if c, err = xmlrpc.NewClient(xmlrpc.DefaultClientOptions()); err != nil {
-		t.Fatal(err)
-	}
+	s := xmlrpctest.NewServer(t, m, o)
+	l := xmlrpctest.Listen(t)
 	ctx, cancel := context.WithCancel(context.Background())
 	ended := make(chan error, 1)
 	go func() { ended <- s.Serve(ctx, l) }()
 	t.Cleanup(func() {
-		c.Close()
 		cancel()
 		if err := <-ended; err != nil {
 			t.Error(err)
 		}
 	})
-	return l.Addr().String(), c
+	return l.Addr().String(), xmlrpctest.NewClient(t, xmlrpc.DefaultClientOptions())
 }
 
 // answering returns a method that answers with the current value of v.

@@ -8,6 +8,7 @@ import (
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/machine"
 	"gossiprpc/internal/xmlrpc"
+	"gossiprpc/internal/xmlrpc/xmlrpctest"
 )
 
 // A replay compares the bytes sent with the machine's calls, and the check of an anonymous server is none of them.
@@ -36,18 +37,11 @@ func TestMatrixToAStrangerCountsOnce(t *testing.T) {
 // memberCalling returns the client of a library member, and the address of a new server with these methods.
 func memberCalling(t *testing.T, methods xmlrpc.Methods) (*xmlrpc.Client, gossip.Address) {
 	t.Helper()
-	server, err := xmlrpc.NewServer(methods, xmlrpc.DefaultServerOptions())
-	if err != nil {
-		t.Fatal(err)
-	}
+	server := xmlrpctest.NewServer(t, methods, xmlrpc.DefaultServerOptions())
 	h := httptest.NewServer(server)
 	t.Cleanup(h.Close)
 	options := xmlrpc.DefaultClientOptions()
 	options.Brief = true
-	c, err := xmlrpc.NewClient(options)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(c.Close)
+	c := xmlrpctest.NewClient(t, options)
 	return c, gossip.Address(h.Listener.Addr().String())
 }

@@ -13,6 +13,7 @@ import (
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/machine"
 	"gossiprpc/internal/xmlrpc"
+	"gossiprpc/internal/xmlrpc/xmlrpctest"
 )
 
 // offering is a library member that queues its requests, and answers with an offer.
@@ -42,11 +43,7 @@ func memberServer(t *testing.T, in inbox, earlier bool) *xmlrpc.Server {
 	}
 	options := xmlrpc.DefaultServerOptions()
 	options.Short = Short
-	s, err := xmlrpc.NewServer(methods, options)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return s
+	return xmlrpctest.NewServer(t, methods, options)
 }
 
 // Each matrix arrives once and unchanged, also during an upgrade and a rollback of the receiver.
@@ -60,11 +57,7 @@ func TestAMatrixIsShortOnlyForPeersThatOfferIt(t *testing.T) {
 	defer h.Close()
 	options := xmlrpc.DefaultClientOptions()
 	options.Brief = true
-	c, err := xmlrpc.NewClient(options)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer c.Close()
+	c := xmlrpctest.NewClient(t, options)
 	farewell := gossip.Matrix{
 		Digest:  gossip.Digest{{Address: "[fe80::1]:5000", Generation: 7, Heartbeat: 1}},
 		Columns: []gossip.Address{"[fe80::1]:5000", "b-c.example:1"}, Rows: []gossip.Row{{Left: true, Age: time.Second}},

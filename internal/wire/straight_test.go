@@ -25,6 +25,7 @@ import (
 	"pgregory.net/rapid"
 
 	"gossiprpc/internal/testfile"
+	"gossiprpc/internal/xmlrpc/xmlrpctest"
 )
 
 // Documents are read in two ways: directly from their bytes, or after parsing into Values. The
@@ -341,10 +342,7 @@ func TestServersAnswerAlike(t *testing.T) {
 				methods[name] = xmlrpc.Func(m.Call)
 			}
 		}
-		server, err := xmlrpc.NewServer(methods, limited)
-		if err != nil {
-			t.Fatal(err)
-		}
+		server := xmlrpctest.NewServer(t, methods, limited)
 		sides[i] = side{told, server}
 	}
 	const seed = 2

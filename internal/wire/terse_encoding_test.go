@@ -16,6 +16,7 @@ import (
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/machine"
 	"gossiprpc/internal/xmlrpc"
+	"gossiprpc/internal/xmlrpc/xmlrpctest"
 )
 
 // many returns n entries of each type.
@@ -47,10 +48,7 @@ func counting(t *testing.T, methods xmlrpc.Methods) (to gossip.Address, called f
 	t.Helper()
 	var mu sync.Mutex
 	calls := map[string]int{}
-	server, err := xmlrpc.NewServer(methods, xmlrpc.DefaultServerOptions())
-	if err != nil {
-		t.Fatal(err)
-	}
+	server := xmlrpctest.NewServer(t, methods, xmlrpc.DefaultServerOptions())
 	h := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		body, err := io.ReadAll(r.Body)
 		if err != nil {

@@ -17,6 +17,7 @@ import (
 
 	"gossiprpc/internal/conns"
 	"gossiprpc/internal/xmlrpc"
+	"gossiprpc/internal/xmlrpc/xmlrpctest"
 )
 
 // peak runs f and returns the maximum growth of the heap in bytes. It samples the heap, so it can
@@ -205,10 +206,7 @@ func TestTextsAreNotEchoed(t *testing.T) {
 	m["long fault"] = xmlrpc.Func(func(context.Context, []xmlrpc.Value) (xmlrpc.Value, error) {
 		return xmlrpc.Value{}, &xmlrpc.Fault{Code: 7, Text: strings.Repeat(">", 1<<20)}
 	})
-	s, err := xmlrpc.NewServer(m, quiet())
-	if err != nil {
-		t.Fatal(err)
-	}
+	s := xmlrpctest.NewServer(t, m, quiet())
 	name := strings.Repeat(">", 1<<20)
 	for what, body := range map[string][]byte{
 		"method":         xmlrpc.AppendCall(nil, name),
@@ -272,7 +270,7 @@ func TestAnswersThatAreBombs(t *testing.T) {
 // answering starts an HTTP server with the handler h.
 func answering(t *testing.T, h http.HandlerFunc) string {
 	t.Helper()
-	l := listen(t)
+	l := xmlrpctest.Listen(t)
 	server := &http.Server{Handler: h, ReadHeaderTimeout: time.Minute}
 	done := make(chan struct{})
 	go func() { defer close(done); _ = server.Serve(l) }()

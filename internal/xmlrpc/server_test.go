@@ -60,10 +60,7 @@ func TestStatuses(t *testing.T) {
 	o := quiet()
 	o.MaxBody = 1 << 20
 	o.BodyLimit = func(method string) int64 { return map[string]int64{"fail": 8 << 10}[method] }
-	s, err := xmlrpc.NewServer(methods(), o)
-	if err != nil {
-		t.Fatal(err)
-	}
+	s := xmlrpctest.NewServer(t, methods(), o)
 	call := xmlrpc.AppendCall(nil, "none")
 	header := func(name, value string) func(*http.Request) {
 		return func(r *http.Request) { r.Header.Set(name, value) }
@@ -135,10 +132,7 @@ type iotestErr struct{}
 func (iotestErr) Read([]byte) (int, error) { return 0, io.ErrUnexpectedEOF }
 
 func TestFaults(t *testing.T) {
-	s, err := xmlrpc.NewServer(methods(), quiet())
-	if err != nil {
-		t.Fatal(err)
-	}
+	s := xmlrpctest.NewServer(t, methods(), quiet())
 	for method, want := range map[string]xmlrpc.Fault{
 		"x":                {Code: 1, Text: "<class 'Exception'>:method \"x\" is not supported"},
 		"":                 {Code: 1, Text: "<class 'Exception'>:method \"\" is not supported"},
@@ -158,10 +152,7 @@ func TestFaults(t *testing.T) {
 }
 
 func TestGzipAnswers(t *testing.T) {
-	s, err := xmlrpc.NewServer(methods(), quiet())
-	if err != nil {
-		t.Fatal(err)
-	}
+	s := xmlrpctest.NewServer(t, methods(), quiet())
 	overhead := len(xmlrpc.AppendAnswer(nil, xmlrpc.ArrayValue(xmlrpc.StringValue(""))))
 	for _, c := range []struct {
 		accept string
@@ -256,7 +247,7 @@ func TestServeEnds(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	l := listen(t)
+	l := xmlrpctest.Listen(t)
 	ctx, cancel := context.WithCancel(t.Context())
 	ended := make(chan error, 1)
 	go func() { ended <- s.Serve(ctx, l) }()
@@ -287,11 +278,8 @@ func TestServeEnds(t *testing.T) {
 }
 
 func TestServeTellsOfABrokenListener(t *testing.T) {
-	s, err := xmlrpc.NewServer(nil, quiet())
-	if err != nil {
-		t.Fatal(err)
-	}
-	l := listen(t)
+	s := xmlrpctest.NewServer(t, nil, quiet())
+	l := xmlrpctest.Listen(t)
 	if err := l.Close(); err != nil {
 		t.Fatal(err)
 	}

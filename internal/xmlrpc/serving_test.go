@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"gossiprpc/internal/xmlrpc"
+	"gossiprpc/internal/xmlrpc/xmlrpctest"
 )
 
 // quiet returns the default options without a log.
@@ -23,11 +24,8 @@ func quiet() xmlrpc.ServerOptions {
 // if Serve returns an error.
 func serve(t *testing.T, m xmlrpc.Methods, o xmlrpc.ServerOptions) string {
 	t.Helper()
-	s, err := xmlrpc.NewServer(m, o)
-	if err != nil {
-		t.Fatal(err)
-	}
-	l := listen(t)
+	s := xmlrpctest.NewServer(t, m, o)
+	l := xmlrpctest.Listen(t)
 	ctx, cancel := context.WithCancel(context.Background())
 	ended := make(chan error, 1)
 	go func() { ended <- s.Serve(ctx, l) }()
@@ -45,15 +43,6 @@ func serve(t *testing.T, m xmlrpc.Methods, o xmlrpc.ServerOptions) string {
 	return l.Addr().String()
 }
 
-func listen(t *testing.T) net.Listener {
-	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	return l
-}
-
 // client returns a client with the default options as modified by change. It is closed when the
 // test ends.
 func client(t *testing.T, change func(*xmlrpc.ClientOptions)) *xmlrpc.Client {
@@ -62,12 +51,7 @@ func client(t *testing.T, change func(*xmlrpc.ClientOptions)) *xmlrpc.Client {
 	if change != nil {
 		change(&o)
 	}
-	c, err := xmlrpc.NewClient(o)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(c.Close)
-	return c
+	return xmlrpctest.NewClient(t, o)
 }
 
 // methods returns the methods that most tests call.

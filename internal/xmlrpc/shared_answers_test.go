@@ -9,6 +9,7 @@ import (
 	"testing/synctest"
 
 	"gossiprpc/internal/xmlrpc"
+	"gossiprpc/internal/xmlrpc/xmlrpctest"
 )
 
 // slow answers with the number of its calls. It waits for let before each answer.
@@ -129,10 +130,7 @@ func TestSharedAnswersOverHTTP(t *testing.T) {
 			t.Errorf("%s: %v, %d items", name, err, len(v.Items))
 		}
 	}
-	s, err := xmlrpc.NewServer(m, quiet())
-	if err != nil {
-		t.Fatal(err)
-	}
+	s := xmlrpctest.NewServer(t, m, quiet())
 	plain := post(t, s, xmlrpc.AppendCall(nil, "shared"), nil)
 	if text := readAll(t, plain.Body); text != answerText(long) || plain.Header.Get("Content-Encoding") != "" {
 		t.Errorf("unpacked: %.100q", text)

@@ -3,7 +3,6 @@ package xmlrpc_test
 import (
 	"context"
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 
@@ -165,17 +164,13 @@ func TestValidator(t *testing.T) {
 			v, err := call(t, c)
 			if err != nil {
 				t.Errorf("%s: %v", c.method, err)
-			} else if diff := same(sorted(as(c.want)), sorted(v)); diff != "" {
+			} else if diff := same(xmlrpctest.Sorted(as(c.want)), xmlrpctest.Sorted(v)); diff != "" {
 				t.Errorf("%s: %s", c.method, diff)
 			}
 		}
 	}
 	asIs := func(v xmlrpc.Value) xmlrpc.Value { return v }
-	client, err := xmlrpc.NewClient(xmlrpc.DefaultClientOptions())
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(client.Close)
+	client := xmlrpctest.NewClient(t, xmlrpc.DefaultClientOptions())
 	we := func(server string) func(*testing.T, validatorCase) (xmlrpc.Value, error) {
 		return func(t *testing.T, c validatorCase) (xmlrpc.Value, error) {
 			return client.Call(t.Context(), server, "validator1."+c.method, c.args...)
@@ -216,11 +211,7 @@ func TestRuby(t *testing.T) {
 		err.Error() != `fault 1: <class 'Exception'>:method "nope" is not supported` {
 		t.Errorf("Ruby calls us: %v", err)
 	}
-	client, err := xmlrpc.NewClient(xmlrpc.DefaultClientOptions())
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(client.Close)
+	client := xmlrpctest.NewClient(t, xmlrpc.DefaultClientOptions())
 	server := xmlrpctest.StartRubyServer(t)
 	if v, err := client.Call(t.Context(), server, "echo", values...); err != nil || same(want, v) != "" {
 		t.Errorf("we call Ruby: %v%s", err, same(want, v))
@@ -229,18 +220,4 @@ func TestRuby(t *testing.T) {
 		!strings.Contains(err.Error(), "fault 7: own <text>") {
 		t.Errorf("we call Ruby: %v", err)
 	}
-}
-
-// sorted returns v with struct members sorted by name.
-func sorted(v xmlrpc.Value) xmlrpc.Value {
-	v.Items = slices.Clone(v.Items)
-	for i := range v.Items {
-		v.Items[i] = sorted(v.Items[i])
-	}
-	v.Members = slices.Clone(v.Members)
-	for i := range v.Members {
-		v.Members[i].Value = sorted(v.Members[i].Value)
-	}
-	slices.SortFunc(v.Members, func(a, b xmlrpc.Member) int { return strings.Compare(a.Name, b.Name) })
-	return v
 }

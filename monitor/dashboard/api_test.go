@@ -4,7 +4,6 @@ import (
 	"bufio"
 	"context"
 	"log/slog"
-	"net"
 	"net/http"
 	"net/http/httptest"
 	"path/filepath"
@@ -16,6 +15,7 @@ import (
 	"gossiprpc/internal/testfile"
 	"gossiprpc/internal/wire"
 	"gossiprpc/internal/xmlrpc"
+	"gossiprpc/internal/xmlrpc/xmlrpctest"
 	"gossiprpc/monitor/dashboard"
 )
 
@@ -71,14 +71,8 @@ func TestResultList(t *testing.T) {
 
 // The stream of a polled monitor goes on while the monitor is away, and reports that it is away.
 func TestEventsOfAPolledMonitor(t *testing.T) {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	server, err := xmlrpc.NewServer(wire.MonitorMethods(two), xmlrpc.DefaultServerOptions())
-	if err != nil {
-		t.Fatal(err)
-	}
+	l := xmlrpctest.Listen(t)
+	server := xmlrpctest.NewServer(t, wire.MonitorMethods(two), xmlrpc.DefaultServerOptions())
 	monitor := httptest.NewServer(server)
 	d := dashboard.New(dashboard.Options{
 		Monitor: wire.Monitor{Client: newClient(t), HostPort: strings.TrimPrefix(monitor.URL, "http://")},

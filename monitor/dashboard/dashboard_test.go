@@ -5,7 +5,6 @@ import (
 	"errors"
 	"io"
 	"log/slog"
-	"net"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -18,6 +17,7 @@ import (
 	"gossiprpc/internal/needs"
 	"gossiprpc/internal/wire"
 	"gossiprpc/internal/xmlrpc"
+	"gossiprpc/internal/xmlrpc/xmlrpctest"
 	"gossiprpc/monitor/dashboard"
 )
 
@@ -69,10 +69,7 @@ func open(t *testing.T, h wire.MonitorHandler) *httptest.Server {
 // monitorOf serves a monitor and returns its address.
 func monitorOf(t *testing.T, h wire.MonitorHandler) string {
 	t.Helper()
-	server, err := xmlrpc.NewServer(wire.MonitorMethods(h), xmlrpc.DefaultServerOptions())
-	if err != nil {
-		t.Fatal(err)
-	}
+	server := xmlrpctest.NewServer(t, wire.MonitorMethods(h), xmlrpc.DefaultServerOptions())
 	monitor := httptest.NewServer(server)
 	t.Cleanup(monitor.Close)
 	return strings.TrimPrefix(monitor.URL, "http://")
@@ -80,12 +77,7 @@ func monitorOf(t *testing.T, h wire.MonitorHandler) string {
 
 func newClient(t *testing.T) *xmlrpc.Client {
 	t.Helper()
-	client, err := xmlrpc.NewClient(xmlrpc.DefaultClientOptions())
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(client.Close)
-	return client
+	return xmlrpctest.NewClient(t, xmlrpc.DefaultClientOptions())
 }
 
 func openAt(t *testing.T, monitor string) *httptest.Server {
@@ -251,15 +243,8 @@ func TestNothingElseIsServed(t *testing.T) {
 }
 
 func TestServeEndsWithItsContext(t *testing.T) {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	client, err := xmlrpc.NewClient(xmlrpc.DefaultClientOptions())
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer client.Close()
+	l := xmlrpctest.Listen(t)
+	client := xmlrpctest.NewClient(t, xmlrpc.DefaultClientOptions())
 	ctx, cancel := context.WithCancel(t.Context())
 	served := make(chan error, 1)
 	d := dashboard.New(dashboard.Options{

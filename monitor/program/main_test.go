@@ -21,6 +21,7 @@ import (
 	"gossiprpc/internal/needs"
 	"gossiprpc/internal/wire"
 	"gossiprpc/internal/xmlrpc"
+	"gossiprpc/internal/xmlrpc/xmlrpctest"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -192,14 +193,8 @@ func (p provider) Call(context.Context, machine.Request) (machine.Answer, error)
 // startProvider runs a provider until the test ends, and returns its address.
 func startProvider(t *testing.T) string {
 	t.Helper()
-	server, err := xmlrpc.NewServer(wire.ProviderMethods(provider{3}), xmlrpc.DefaultServerOptions())
-	if err != nil {
-		t.Fatal(err)
-	}
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
+	server := xmlrpctest.NewServer(t, wire.ProviderMethods(provider{3}), xmlrpc.DefaultServerOptions())
+	l := xmlrpctest.Listen(t)
 	ctx, cancel := context.WithCancel(t.Context())
 	served := make(chan error, 1)
 	go func() { served <- server.Serve(ctx, l) }()
@@ -335,11 +330,7 @@ func TestWrongUse(t *testing.T) {
 }
 
 func TestPortTaken(t *testing.T) {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer func() { _ = l.Close() }()
+	l := xmlrpctest.Listen(t)
 	var stderr strings.Builder
 	port := strconv.Itoa(l.Addr().(*net.TCPAddr).Port)
 	code := run(

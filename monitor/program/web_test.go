@@ -3,12 +3,12 @@ package program
 import (
 	"context"
 	"errors"
-	"net"
 	"strconv"
 	"strings"
 	"testing"
 
 	"gossiprpc/internal/needs"
+	"gossiprpc/internal/xmlrpc/xmlrpctest"
 )
 
 func TestThePageReadsOneStatusAtATime(t *testing.T) {
@@ -23,11 +23,7 @@ func TestThePageReadsOneStatusAtATime(t *testing.T) {
 
 // TestATakenPageEndsTheMonitorBeforeItBegins also checks that no menu hides the error.
 func TestATakenPageEndsTheMonitorBeforeItBegins(t *testing.T) {
-	taken, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer func() { _ = taken.Close() }()
+	taken := xmlrpctest.Listen(t)
 	var stdout, stderr strings.Builder
 	code := run(t.Context(), []string{
 		"--bind", "127.0.0.1", "--advertise", "127.0.0.1", "--port", strconv.Itoa(needs.Port(t)), "--web", taken.Addr().String(),

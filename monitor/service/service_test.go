@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"log/slog"
-	"net"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -25,6 +24,7 @@ import (
 	"gossiprpc/internal/testfile"
 	"gossiprpc/internal/wire"
 	"gossiprpc/internal/xmlrpc"
+	"gossiprpc/internal/xmlrpc/xmlrpctest"
 	"gossiprpc/monitor/core"
 )
 
@@ -281,9 +281,7 @@ func TestOnlyTheEndOfLongResultsIsSent(t *testing.T) {
 // TestAResultIsOnTheDiskWhenTheMonitorEnds ends the monitor while a result waits for a provider
 // that does not answer. The call to the provider times out after a second.
 func TestAResultIsOnTheDiskWhenTheMonitorEnds(t *testing.T) {
-	silent, err := net.Listen("tcp", "127.0.0.1:0")
-	must(t, err)
-	defer func() { _ = silent.Close() }()
+	silent := xmlrpctest.Listen(t)
 	r := start(t, func(o *Options) {
 		o.Provider = gossip.Address(silent.Addr().String())
 		o.Timing = o.Timing.Scaled(50)
@@ -408,10 +406,8 @@ func TestCollect(t *testing.T) {
 // TestOverSockets has eight nodes call a real server at the same time.
 func TestOverSockets(t *testing.T) {
 	s := start(t, func(o *Options) { o.Timing = o.Timing.Scaled(20) })
-	server, err := xmlrpc.NewServer(wire.MonitorMethods(s.Service), xmlrpc.DefaultServerOptions())
-	must(t, err)
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	must(t, err)
+	server := xmlrpctest.NewServer(t, wire.MonitorMethods(s.Service), xmlrpc.DefaultServerOptions())
+	l := xmlrpctest.Listen(t)
 	ctx, cancel := context.WithCancel(t.Context())
 	served := make(chan error, 1)
 	go func() { served <- server.Serve(ctx, l) }()
@@ -419,9 +415,7 @@ func TestOverSockets(t *testing.T) {
 		cancel()
 		must(t, <-served)
 	}()
-	client, err := xmlrpc.NewClient(xmlrpc.DefaultClientOptions())
-	must(t, err)
-	defer client.Close()
+	client := xmlrpctest.NewClient(t, xmlrpc.DefaultClientOptions())
 	m := wire.Monitor{Client: client, HostPort: l.Addr().String()}
 
 	if got, err := m.SuspectMatrix(t.Context()); err != nil || len(got) > 1 {
@@ -471,6 +465,7 @@ func TestOverSockets(t *testing.T) {
 			must(t, m.Heartbeat(t.Context(), a))
 			must(t, m.UpdateSuspects(t.Context(), a, gossip.FaultVector{{Address: "h:1", Suspected: true}}, 7))
 		}
+		var err error
 		live, dead, err = m.AliveDead(t.Context())
 		must(t, err)
 	}

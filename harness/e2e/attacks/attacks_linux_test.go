@@ -18,6 +18,7 @@ import (
 
 	"gossiprpc/internal/needs"
 	"gossiprpc/internal/xmlrpc"
+	"gossiprpc/internal/xmlrpc/xmlrpctest"
 )
 
 // The budget for calls is 128 MiB. A process needs some more memory for itself and for uncollected
@@ -151,11 +152,7 @@ func TestManyLinesAtOnce(t *testing.T) {
 // memory bound, and still answer heartbeats.
 func TestHugeMatrix(t *testing.T) {
 	p := start(t, "", "monitor")
-	client, err := xmlrpc.NewClient(xmlrpc.DefaultClientOptions())
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer client.Close()
+	client := xmlrpctest.NewClient(t, xmlrpc.DefaultClientOptions())
 	for i := range 4093 {
 		if _, err := client.Call(t.Context(), p.address, "setMapping", text(fmt.Sprintf("ghost%d:1", i))); err != nil {
 			t.Fatal(err)
@@ -190,11 +187,7 @@ func TestHugeMatrix(t *testing.T) {
 // TestSharedMatrix makes many simultaneous requests for the largest matrix that is sent.
 func TestSharedMatrix(t *testing.T) {
 	p := start(t, "", "monitor")
-	client, err := xmlrpc.NewClient(xmlrpc.DefaultClientOptions())
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer client.Close()
+	client := xmlrpctest.NewClient(t, xmlrpc.DefaultClientOptions())
 	for i := range 700 {
 		if _, err := client.Call(t.Context(), p.address, "setMapping", text(fmt.Sprintf("ghost%d:1", i))); err != nil {
 			t.Fatal(err)
@@ -338,10 +331,7 @@ func TestWebPages(t *testing.T) {
 func TestBombsAsAnswers(t *testing.T) {
 	bomb := packed(t, xmlrpc.AppendAnswer(nil, text(strings.Repeat("a", 60<<20))))
 	calls := make(chan struct{}, 1000)
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
+	l := xmlrpctest.Listen(t)
 	server := &http.Server{ReadHeaderTimeout: patience, Handler: http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Type", "text/xml")
 		w.Header().Set("Content-Encoding", "gzip")

@@ -21,6 +21,7 @@ import (
 	"gossiprpc/internal/testfile"
 	"gossiprpc/internal/wire"
 	"gossiprpc/internal/xmlrpc"
+	"gossiprpc/internal/xmlrpc/xmlrpctest"
 )
 
 // behindTap is where the processes of a tapped cluster listen. They are called at 127.0.0.1.
@@ -102,12 +103,7 @@ func holding(t *testing.T, keys ...string) *xmlrpc.Client {
 	if err != nil {
 		t.Fatal(err)
 	}
-	c, err := xmlrpc.NewClient(gate.Client(xmlrpc.DefaultClientOptions()))
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(c.Close)
-	return c
+	return xmlrpctest.NewClient(t, gate.Client(xmlrpc.DefaultClientOptions()))
 }
 
 // await waits until the monitor has the three nodes, and so many of them have failed. All observers must

@@ -23,6 +23,7 @@ import (
 	"gossiprpc/internal/needs"
 	"gossiprpc/internal/testfile"
 	"gossiprpc/internal/xmlrpc"
+	"gossiprpc/internal/xmlrpc/xmlrpctest"
 )
 
 // patience is how long a condition may take on a slow machine.
@@ -153,11 +154,7 @@ func (p process) ask(t *testing.T, method string, args ...xmlrpc.Value) (xmlrpc.
 	t.Helper()
 	o := xmlrpc.DefaultClientOptions()
 	o.Timeout = patience
-	c, err := xmlrpc.NewClient(o)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer c.Close()
+	c := xmlrpctest.NewClient(t, o)
 	return c.Call(t.Context(), p.address, method, args...)
 }
 

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"net"
 	"net/http/httptest"
 	"os/exec"
 	"strings"
@@ -25,6 +24,7 @@ import (
 	"gossiprpc/internal/needs"
 	"gossiprpc/internal/wire"
 	"gossiprpc/internal/xmlrpc"
+	"gossiprpc/internal/xmlrpc/xmlrpctest"
 	"gossiprpc/monitor/dashboard"
 )
 
@@ -99,8 +99,7 @@ func (o *original) Results(context.Context) (string, error) { return "", errors.
 func TestPageOfAnOriginalMonitor(t *testing.T) {
 	program := chromium(t)
 	var o original
-	methods, err := xmlrpc.NewServer(wire.MonitorMethods(&o), xmlrpc.DefaultServerOptions())
-	must(t, err)
+	methods := xmlrpctest.NewServer(t, wire.MonitorMethods(&o), xmlrpc.DefaultServerOptions())
 	monitor := httptest.NewServer(methods)
 	t.Cleanup(monitor.Close)
 	page := serveMonitor(t, strings.TrimPrefix(monitor.URL, "http://"))
@@ -192,8 +191,7 @@ func serveMonitor(t *testing.T, monitor string) string {
 	t.Helper()
 	client, err := xmlrpc.NewClient(xmlrpc.DefaultClientOptions())
 	must(t, err)
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	must(t, err)
+	l := xmlrpctest.Listen(t)
 	page := dashboard.New(dashboard.Options{
 		Monitor: wire.Monitor{Client: client, HostPort: monitor}, Logger: slog.New(slog.DiscardHandler),
 	})

@@ -19,6 +19,7 @@ import (
 	"gossiprpc/internal/metrics"
 	"gossiprpc/internal/viewer"
 	"gossiprpc/internal/xmlrpc"
+	"gossiprpc/internal/xmlrpc/xmlrpctest"
 	"gossiprpc/monitor/dashboard"
 )
 
@@ -80,8 +81,7 @@ func onPort(t *testing.T, server, name string, test func(*testing.T, *port)) {
 	t.Run(server+" "+name, func(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			log := slog.New(slog.DiscardHandler)
-			rpc, err := xmlrpc.NewServer(nil, xmlrpc.DefaultServerOptions())
-			check(t, err)
+			rpc := xmlrpctest.NewServer(t, nil, xmlrpc.DefaultServerOptions())
 			run := map[string]func(context.Context, net.Listener) error{
 				"rpc":     rpc.Serve,
 				"web":     dashboard.New(dashboard.Options{Logger: log, Hub: viewer.NewHub(1 << 20)}).Serve,

@@ -24,6 +24,7 @@ import (
 	"gossiprpc/internal/needs"
 	"gossiprpc/internal/wire"
 	"gossiprpc/internal/xmlrpc"
+	"gossiprpc/internal/xmlrpc/xmlrpctest"
 )
 
 // patience is how long a condition may take on a slow machine. It is shorter than a lease and than the limit of a
@@ -237,10 +238,7 @@ func (p *process) seesDeath() {
 
 func (p *process) client() *xmlrpc.Client {
 	p.Helper()
-	client, err := xmlrpc.NewClient(xmlrpc.DefaultClientOptions())
-	check(p.T, err)
-	p.Cleanup(client.Close)
-	return client
+	return xmlrpctest.NewClient(p.T, xmlrpc.DefaultClientOptions())
 }
 
 // regards returns the condition that a node gives a peer this status.

@@ -19,6 +19,7 @@ import (
 	"gossiprpc/internal/needs"
 	"gossiprpc/internal/testfile"
 	"gossiprpc/internal/xmlrpc"
+	"gossiprpc/internal/xmlrpc/xmlrpctest"
 )
 
 // patience is a timeout that allows for a busy machine.
@@ -161,11 +162,7 @@ func TestRoutesAndMethods(t *testing.T) {
 		cancel()
 		_ = response.Body.Close()
 	}
-	client, err := xmlrpc.NewClient(xmlrpc.DefaultClientOptions())
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer client.Close()
+	client := xmlrpctest.NewClient(t, xmlrpc.DefaultClientOptions())
 	addresses := map[string]string{"a node": at["gossipnode"], "the provider": at["provider"], "the monitor": at["monitor"]}
 	for owner, address := range addresses {
 		for _, method := range methods[owner] {

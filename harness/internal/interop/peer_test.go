@@ -24,6 +24,7 @@ import (
 	"gossiprpc/internal/testfile"
 	"gossiprpc/internal/wire"
 	"gossiprpc/internal/xmlrpc"
+	"gossiprpc/internal/xmlrpc/xmlrpctest"
 )
 
 // These tests compare the Python programs with captured calls of the original.
@@ -388,11 +389,7 @@ func startNodeOnStage(t *testing.T, config, seed, monitor, provider string) (str
 // gets many entries in its own form.
 func TestManyEntriesReachAnOriginal(t *testing.T) {
 	hostport, _ := startPeer(t, "monitor")
-	client, err := xmlrpc.NewClient(xmlrpc.DefaultClientOptions())
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer client.Close()
+	client := xmlrpctest.NewClient(t, xmlrpc.DefaultClientOptions())
 	monitor := wire.Monitor{Client: client, HostPort: hostport}
 	vector := gossip.FaultVector{}
 	for i := range 100 {

@@ -17,6 +17,7 @@ import (
 	"gossiprpc/internal/wire"
 	"gossiprpc/internal/wire/size"
 	"gossiprpc/internal/xmlrpc"
+	"gossiprpc/internal/xmlrpc/xmlrpctest"
 )
 
 // monitor takes reports, and is never asked.
@@ -73,10 +74,7 @@ func TestOfCall(t *testing.T) {
 	wire.OfferSummary(methods, member{})
 	serving := xmlrpc.DefaultServerOptions()
 	serving.Short = wire.Short
-	server, err := xmlrpc.NewServer(methods, serving)
-	if err != nil {
-		t.Fatal(err)
-	}
+	server := xmlrpctest.NewServer(t, methods, serving)
 	h := httptest.NewServer(server)
 	defer h.Close()
 	var written, read atomic.Int64
@@ -85,19 +83,11 @@ func TestOfCall(t *testing.T) {
 		c, err := new(net.Dialer).DialContext(ctx, network, address)
 		return counted{c, &written, &read}, err
 	}
-	client, err := xmlrpc.NewClient(options)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer client.Close()
+	client := xmlrpctest.NewClient(t, options)
 	to := gossip.Address(strings.TrimPrefix(h.URL, "http://"))
 	const from = "node17:5000"
 	options.Brief, options.Packed = true, wire.PackedMethod
-	brief, err := xmlrpc.NewClient(options)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer brief.Close()
+	brief := xmlrpctest.NewClient(t, options)
 	summary := machine.Message{From: from, Message: gossip.Summary{Mark: 0xfedcba98}}
 	if _, err := wire.Do(t.Context(), brief, to, summary); err != nil { // the answer offers the short form
 		t.Fatal(err)
@@ -140,6 +130,7 @@ func TestOfCall(t *testing.T) {
 		} {
 			written.Store(0)
 			read.Store(0)
+			var err error
 			if report, ok := r.(machine.Report); ok {
 				err = told.Report(t.Context(), wire.Monitor{Client: client, HostPort: string(to)}, report)
 			} else if m, _ := r.(machine.Message); m == summary {

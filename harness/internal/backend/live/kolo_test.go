@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"log/slog"
-	"net"
 	"strings"
 	"testing"
 
@@ -16,6 +15,7 @@ import (
 	"gossiprpc/internal/machine"
 	"gossiprpc/internal/wire"
 	"gossiprpc/internal/xmlrpc"
+	"gossiprpc/internal/xmlrpc/xmlrpctest"
 )
 
 // known answers the queries of a monitor, a provider and a node.
@@ -45,14 +45,8 @@ func serve(t *testing.T, s admission.Settings, m xmlrpc.Methods) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	server, err := xmlrpc.NewServer(m, gate.Server(xmlrpc.DefaultServerOptions()))
-	if err != nil {
-		t.Fatal(err)
-	}
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
+	server := xmlrpctest.NewServer(t, m, gate.Server(xmlrpc.DefaultServerOptions()))
+	l := xmlrpctest.Listen(t)
 	ended := make(chan error, 1)
 	go func() { ended <- server.Serve(t.Context(), gate.Listen(l)) }()
 	t.Cleanup(func() {

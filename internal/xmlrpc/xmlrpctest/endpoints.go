@@ -1,0 +1,40 @@
+package xmlrpctest
+
+import (
+	"net"
+	"testing"
+
+	"gossiprpc/internal/xmlrpc"
+)
+
+// NewClient returns a client that is closed when the test ends.
+func NewClient(tb testing.TB, o xmlrpc.ClientOptions) *xmlrpc.Client {
+	tb.Helper()
+	c, err := xmlrpc.NewClient(o)
+	if err != nil {
+		tb.Fatal(err)
+	}
+	tb.Cleanup(c.Close)
+	return c
+}
+
+// NewServer returns a server that does not listen yet. Invalid options end the test.
+func NewServer(tb testing.TB, methods xmlrpc.Methods, o xmlrpc.ServerOptions) *xmlrpc.Server {
+	tb.Helper()
+	s, err := xmlrpc.NewServer(methods, o)
+	if err != nil {
+		tb.Fatal(err)
+	}
+	return s
+}
+
+// Listen returns a listener on a free port of the loopback address. It is closed when the test ends.
+func Listen(tb testing.TB) net.Listener {
+	tb.Helper()
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		tb.Fatal(err)
+	}
+	tb.Cleanup(func() { _ = l.Close() }) // a server may have closed it
+	return l
+}
