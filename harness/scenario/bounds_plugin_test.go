@@ -8,8 +8,8 @@ import (
 	"gossiprpc/gossipnode/door"
 	"gossiprpc/gossipnode/door/textbook"
 	"gossiprpc/harness"
+	"gossiprpc/harness/internal/simtest"
 	"gossiprpc/harness/scenario"
-	"gossiprpc/harness/sim"
 )
 
 // errHasty is the result of adding a detector whose timeout is 5 s, whatever T_fail is.
@@ -27,8 +27,8 @@ func TestTheBoundOfAPlugInHoldsForEachJudge(t *testing.T) {
 		t.Fatal(errHasty)
 	}
 	for _, settings := range []string{"monitor=on", "monitor=on fail=60s", "monitor=off", "monitor=off fail=60s"} {
-		o := scenario.DefaultOptions()
-		o.Runs, o.Seed, o.Backend, o.Unrecorded = t.TempDir(), 7, sim.Backend{}, true
+		o := simtest.Options(t, 7)
+		o.Unrecorded = true
 		text := "cluster 4 hasty " + settings + "\nawait joined\nkill node3\nawait dead node3 within bound\n"
 		if out, err := scenario.Run(t.Context(), o, "hasty.txt", []byte(text)); err != nil || out.Verdict != harness.Pass {
 			t.Errorf("%s: %v, %s: %v", settings, err, out.Verdict, out.Reasons)

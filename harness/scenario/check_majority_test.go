@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"gossiprpc/harness"
+	"gossiprpc/harness/internal/simtest"
 	"gossiprpc/harness/scenario"
-	"gossiprpc/harness/sim"
 )
 
 func TestScriptsKnowTheWaitForAMajority(t *testing.T) {
@@ -37,8 +37,8 @@ func TestScriptsKnowTheWaitForAMajority(t *testing.T) {
 	} {
 		for _, detector := range []string{"library", "brr monitor=off"} {
 			t.Run(name+"/"+detector, func(t *testing.T) {
-				o := scenario.DefaultOptions()
-				o.Backend, o.Seed, o.Runs, o.Unrecorded = sim.Backend{}, 1, t.TempDir(), true
+				o := simtest.Options(t, 1)
+				o.Unrecorded = true
 				script := "cluster 6 " + detector + " " + c.option + "; await settled; expect alive others; " + c.lines
 				out, err := scenario.Run(t.Context(), o, "s.txt", []byte(strings.ReplaceAll(script, "; ", "\n")))
 				reasons := strings.Join(out.Reasons, "; ")

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"gossiprpc/harness"
+	"gossiprpc/harness/internal/simtest"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/sim"
 )
@@ -188,8 +189,8 @@ func TestJoinedWaitsForAProcessThatRegistersLate(t *testing.T) {
 		"kill provider; restart node3; restart provider",
 		"kill provider; restart node3; cut node1 node2; heal; restart provider",
 	} {
-		o := scenario.DefaultOptions()
-		o.Runs, o.Seed, o.Backend, o.Unrecorded = t.TempDir(), 1, sim.Backend{}, true
+		o := simtest.Options(t, 1)
+		o.Unrecorded = true
 		for limit, want := range map[string]harness.Verdict{"3s": harness.Fail, "1m": harness.Pass} { // it takes rounds
 			lines := "cluster 16 rr; await settled; " + restart + "; await joined within " + limit + "; expect alive node1"
 			out, err := scenario.Run(t.Context(), o, "late.txt", []byte(strings.ReplaceAll(lines, "; ", "\n")))

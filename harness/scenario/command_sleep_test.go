@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"gossiprpc/harness/internal/simtest"
 	"gossiprpc/harness/scenario"
-	"gossiprpc/harness/sim"
 )
 
 // action is something that a script did to its cluster, with the time on the cluster's clock.
@@ -23,8 +23,8 @@ type action struct {
 func actions(t *testing.T, script string, seed uint64) (all []action) {
 	t.Helper()
 	var began time.Time
-	o := scenario.DefaultOptions()
-	o.Backend, o.Protocol, o.Nodes, o.Runs, o.Seed, o.Unrecorded = sim.Backend{}, "brr", 6, t.TempDir(), seed, true
+	o := simtest.Options(t, seed)
+	o.Protocol, o.Nodes, o.Unrecorded = "brr", 6, true
 	o.Diary = func(line []byte) {
 		var e struct {
 			At     float64 `json:"at_s"`

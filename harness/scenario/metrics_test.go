@@ -8,14 +8,14 @@ import (
 	"testing"
 
 	"gossiprpc/harness"
+	"gossiprpc/harness/internal/simtest"
 	"gossiprpc/harness/scenario"
-	"gossiprpc/harness/sim"
 )
 
 func simulate(t *testing.T, script string) scenario.Outcome {
 	t.Helper()
-	o := scenario.DefaultOptions()
-	o.Backend, o.Runs, o.Seed, o.Unrecorded = sim.Backend{}, t.TempDir(), 1, true
+	o := simtest.Options(t, 1)
+	o.Unrecorded = true
 	out, err := scenario.RunOrRefuse(t.Context(), o, "script.txt", []byte(script))
 	if err != nil {
 		t.Fatal(err)

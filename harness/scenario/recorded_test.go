@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"gossiprpc/harness"
+	"gossiprpc/harness/internal/simtest"
 	"gossiprpc/harness/scenario"
-	"gossiprpc/harness/sim"
 )
 
 func TestTheLimitOfRecordsCountsAddedNodes(t *testing.T) {
@@ -20,8 +20,7 @@ func TestTheLimitOfRecordsCountsAddedNodes(t *testing.T) {
 		"cluster 62 brr | add | [docker] repeat 9 add":     true,
 		"cluster 62 brr | repeat 9 sleep 1ms | [sim] add ": true,
 	} {
-		o := scenario.DefaultOptions()
-		o.Backend, o.Seed, o.Runs = sim.Backend{}, 1, t.TempDir()
+		o := simtest.Options(t, 1)
 		out, err := scenario.Run(t.Context(), o, "grow.txt", []byte(strings.ReplaceAll(script, " | ", "\n")))
 		if err != nil || out.Verdict != harness.Ran {
 			t.Fatalf("%s: %s %q, %v", script, out.Verdict, out.Reasons, err)

@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"gossiprpc/harness"
+	"gossiprpc/harness/internal/simtest"
 	"gossiprpc/harness/scenario"
-	"gossiprpc/harness/sim"
 )
 
 // node3HearsNobody restarts node8 while no peer can reach node3.
@@ -23,13 +23,9 @@ menu 3
 func runRevival(t *testing.T, rest string, explain bool) (scenario.Outcome, string) {
 	t.Helper()
 	var printed strings.Builder
-	o := scenario.DefaultOptions()
-	o.Backend, o.Seed, o.Runs, o.Unrecorded = sim.Backend{}, 1, t.TempDir(), true
-	o.Progress, o.Explain = scenario.NewPrinter(&printed), explain
-	out, err := scenario.Run(t.Context(), o, "revival", []byte(node3HearsNobody+rest))
-	if err != nil {
-		t.Fatal(err)
-	}
+	o := simtest.Options(t, 1)
+	o.Unrecorded, o.Progress, o.Explain = true, scenario.NewPrinter(&printed), explain
+	out := simtest.Run(t, o, "revival", node3HearsNobody+rest)
 	return out, printed.String()
 }
 

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"gossiprpc/harness"
+	"gossiprpc/harness/internal/simtest"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/sim"
 	"gossiprpc/internal/gossip"
@@ -189,8 +190,8 @@ func slip(draw *rand.Rand, lines []string) []string {
 // runLines simulates a script, and calls atEnd while its cluster still runs. A refused script has no verdict.
 func runLines(t *testing.T, seed uint64, lines []string, atEnd func(harness.Cluster)) scenario.Outcome {
 	t.Helper()
-	o := scenario.DefaultOptions()
-	o.Backend, o.Runs, o.Seed, o.Unrecorded = sim.Backend{}, t.TempDir(), seed, true
+	o := simtest.Options(t, seed)
+	o.Unrecorded = true
 	o.Hold = func(c harness.Cluster, _ harness.Verdict, _ []string) { atEnd(c) }
 	out, err := scenario.Run(t.Context(), o, "script.txt", []byte(strings.Join(lines, "\n")))
 	if err != nil && !errors.Is(err, scenario.ErrScript) {

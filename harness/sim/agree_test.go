@@ -8,6 +8,7 @@ import (
 	"gossiprpc/gossipnode/agreement"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
+	"gossiprpc/harness/internal/simtest"
 	"gossiprpc/harness/sim"
 	"gossiprpc/internal/needs"
 )
@@ -24,10 +25,7 @@ func decidingCluster(t *testing.T, spec protocol.Spec, nodes int, seed uint64) *
 	t.Helper()
 	c := sim.DefaultConfig(spec)
 	c.Nodes, c.Joined, c.Lean, c.Judges, c.Seed = nodes, true, true, harness.MonitorAndNodes, seed
-	w, err := sim.New(c)
-	if err != nil {
-		t.Fatal(err)
-	}
+	w := simtest.World(t, c)
 	d := &deciding{w, t, map[string]time.Duration{}, map[string]bool{}}
 	w.Observe(sim.Hooks{Step: func(s sim.Step) {
 		for _, effect := range s.Effects {

@@ -15,6 +15,7 @@ import (
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/detectors"
+	"gossiprpc/harness/internal/simtest"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/sim"
 	"gossiprpc/internal/needs"
@@ -48,10 +49,7 @@ func TestScenarios(t *testing.T) {
 		if slices.Contains(deaths, strings.TrimSuffix(script.Name(), ".txt")) {
 			continue
 		}
-		text, err := scenario.Scenarios.ReadFile("scenarios/" + script.Name())
-		if err != nil {
-			t.Fatal(err)
-		}
+		text := simtest.Shipped(t, script.Name())
 		for k, p := range protocols() {
 			if needs.BySize(k != i%len(protocols()), false) {
 				continue
@@ -62,9 +60,9 @@ func TestScenarios(t *testing.T) {
 			}
 			t.Run(fmt.Sprintf("%s/%s", script.Name(), p.Name), func(t *testing.T) {
 				o := options(t, p.Name, 8)
-				if _, why, skips := strings.Cut(string(text), "[sim] skip '"); skips {
+				if _, why, skips := strings.Cut(text, "[sim] skip '"); skips {
 					why, _, _ = strings.Cut(why, "'")
-					out, err := scenario.Run(t.Context(), o, script.Name(), text)
+					out, err := scenario.Run(t.Context(), o, script.Name(), []byte(text))
 					if err != nil || out.Verdict != harness.Unknown || !strings.Contains(fmt.Sprint(out.Reasons), why) {
 						t.Errorf("%v: %s: %v, want unknown: %s", err, out.Verdict, out.Reasons, why)
 					}
@@ -81,10 +79,7 @@ func TestScenarios(t *testing.T) {
 func TestDeaths(t *testing.T) {
 	needs.Seconds(t)
 	for _, name := range deaths {
-		text, err := scenario.Scenarios.ReadFile("scenarios/" + name + ".txt")
-		if err != nil {
-			t.Fatal(err)
-		}
+		text := simtest.Shipped(t, name+".txt")
 		for _, p := range protocols() {
 			for seed := range needs.BySize[uint64](1, 3) {
 				t.Run(fmt.Sprintf("%s/%s/%d", name, p.Name, seed+1), func(t *testing.T) {
@@ -99,10 +94,7 @@ func TestDeaths(t *testing.T) {
 
 // TestDemoWithFewNodes kills two of the last three nodes, so that the monitor hears only one.
 func TestDemoWithFewNodes(t *testing.T) {
-	text, err := scenario.Scenarios.ReadFile("scenarios/demo.txt")
-	if err != nil {
-		t.Fatal(err)
-	}
+	text := simtest.Shipped(t, "demo.txt")
 	for _, p := range protocols() {
 		for seed := range uint64(5) {
 			t.Run(fmt.Sprintf("%s/%d", p.Name, seed+1), func(t *testing.T) {
@@ -115,8 +107,8 @@ func TestDemoWithFewNodes(t *testing.T) {
 }
 
 func options(t *testing.T, protocolName string, nodes int) scenario.Options {
-	o := scenario.DefaultOptions()
-	o.Backend, o.Protocol, o.Nodes, o.Seed, o.Runs = sim.Backend{}, protocolName, nodes, 7, t.TempDir()
+	o := simtest.Options(t, 7)
+	o.Protocol, o.Nodes = protocolName, nodes
 	if protocolName == "classic" { // its T_fail must grow with the cluster
 		o.Adjust = func(s *harness.ClusterSpec) {
 			s.Timing.Fail = time.Duration(3*bits.Len(uint(s.Nodes))) * s.Timing.Gossip
@@ -125,13 +117,10 @@ func options(t *testing.T, protocolName string, nodes int) scenario.Options {
 	return o
 }
 
-func runScript(t *testing.T, o scenario.Options, name string, text []byte) scenario.Outcome {
+func runScript(t *testing.T, o scenario.Options, name, text string) scenario.Outcome {
 	t.Helper()
 	began := time.Now()
-	out, err := scenario.Run(t.Context(), o, name, text)
-	if err != nil {
-		t.Fatal(err)
-	}
+	out := simtest.Run(t, o, name, text)
 	if out.Verdict != harness.Pass {
 		t.Errorf("%s: %v", out.Verdict, out.Reasons)
 	}
@@ -141,10 +130,7 @@ func runScript(t *testing.T, o scenario.Options, name string, text []byte) scena
 
 // TestRepeatable checks that two runs with the same seed give the same bytes.
 func TestRepeatable(t *testing.T) {
-	text, err := scenario.Scenarios.ReadFile("scenarios/demo.txt")
-	if err != nil {
-		t.Fatal(err)
-	}
+	text := simtest.Shipped(t, "demo.txt")
 	var results [2][]byte
 	for i := range results {
 		o := options(t, "scrr", 9)
@@ -203,7 +189,7 @@ await menu forgotten
 `
 	for _, p := range protocols() {
 		t.Run(p.Name, func(t *testing.T) {
-			runScript(t, options(t, p.Name, 6), "faults.txt", []byte(script))
+			runScript(t, options(t, p.Name, 6), "faults.txt", script)
 		})
 	}
 }
@@ -217,10 +203,7 @@ func TestLarge(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	text, err := scenario.Scenarios.ReadFile("scenarios/demo.txt")
-	if err != nil {
-		t.Fatal(err)
-	}
+	text := simtest.Shipped(t, "demo.txt")
 	for _, p := range protocols() {
 		t.Run(p.Name, func(t *testing.T) {
 			out := runScript(t, options(t, p.Name, nodes), "demo.txt", text)
@@ -246,17 +229,14 @@ expect alive others
 `
 	for _, p := range protocols() {
 		t.Run(p.Name, func(t *testing.T) {
-			out := runScript(t, options(t, p.Name, 6), "settled.txt", []byte(script))
+			out := runScript(t, options(t, p.Name, 6), "settled.txt", script)
 			if !out.Cases[0].AtRest {
 				t.Errorf("%+v did not begin at rest", out.Cases[0])
 			}
 		})
 	}
 	o := options(t, "brr", 6)
-	out, err := scenario.Run(t.Context(), o, "paused.txt", []byte("cluster 6 brr\nawait joined\npause node3\nawait settled\n"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	out := simtest.Run(t, o, "paused.txt", "cluster 6 brr\nawait joined\npause node3\nawait settled\n")
 	if reasons := strings.Join(out.Reasons, "\n"); out.Verdict != harness.Fail ||
 		!strings.Contains(reasons, "for the cluster to settle: node3: it is paused") {
 		t.Errorf("%s: %s", out.Verdict, reasons)
@@ -268,7 +248,7 @@ expect alive others
 func TestResultsAreLabelled(t *testing.T) {
 	o := options(t, "brr", 4)
 	o.Speed, o.Freshness, o.Seed = 5, protocol.Emission, 77
-	out := runScript(t, o, "labels.txt", []byte("cluster 4 brr\nawait joined\nkill node4\nmenu 1\nawait results\nexpect case 1\n"))
+	out := runScript(t, o, "labels.txt", "cluster 4 brr\nawait joined\nkill node4\nmenu 1\nawait results\nexpect case 1\n")
 	line, err := os.ReadFile(filepath.Join(out.Folder, "results.jsonl"))
 	for _, want := range []string{`"seed":77`, `"labels":{"backend":"sim","freshness":"emission","speed":"5"}`} {
 		if err != nil || !strings.Contains(string(line), want) {

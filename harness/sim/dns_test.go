@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness/internal/simtest"
 	"gossiprpc/harness/sim"
 )
 
@@ -14,10 +15,7 @@ func TestAClusterJoinsWithSlowLookups(t *testing.T) {
 	for _, spec := range protocol.All() {
 		c := sim.DefaultConfig(spec)
 		c.Machine = func(int) sim.Machine { return sim.Machine{Names: lookup} }
-		w, err := sim.New(c)
-		if err != nil {
-			t.Fatal(err)
-		}
+		w := simtest.World(t, c)
 		// A node looks up a server, and then a peer.
 		if joined := w.AwaitJoined(2 * time.Minute); !joined || w.Elapsed() < 2*lookup {
 			t.Errorf("%s: joined is %v after %v, want it after two lookups or more", spec.Name, joined, w.Elapsed())

@@ -8,6 +8,7 @@ import (
 
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
+	"gossiprpc/harness/internal/simtest"
 	"gossiprpc/harness/sim"
 	"gossiprpc/internal/consensus"
 	"gossiprpc/internal/gossip"
@@ -25,10 +26,7 @@ func besiege(t *testing.T, s protocol.Spec, nodes int, seed uint64) *siege {
 	t.Helper()
 	c := sim.DefaultConfig(s)
 	c.Nodes, c.Seed = nodes, seed
-	w, err := sim.New(c)
-	if err != nil {
-		t.Fatal(err)
-	}
+	w := simtest.World(t, c)
 	if !w.AwaitJoined(time.Minute) {
 		t.Fatal("not joined")
 	}

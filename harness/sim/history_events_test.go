@@ -9,6 +9,7 @@ import (
 	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/harness"
 	"gossiprpc/harness/history"
+	"gossiprpc/harness/internal/simtest"
 	"gossiprpc/harness/sim"
 )
 
@@ -40,13 +41,9 @@ func TestToldAndPolledOpinionsAgree(t *testing.T) {
 // Members of the library drop a failed peer after 18 s. Its return must still end the gossip protocol's suspicion,
 // which the web UI shows and a history counts.
 func TestSuspicionOfADroppedPeerEnds(t *testing.T) {
-	library, _ := catalog.ByName("library")
-	c := sim.DefaultConfig(library)
+	c := simtest.Config(t, "library")
 	c.Nodes, c.Judges = 8, harness.NodesAlone
-	w, err := sim.New(c)
-	if err != nil {
-		t.Fatal(err)
-	}
+	w := simtest.World(t, c)
 	w.Run(time.Minute)
 	recorded := w.Record()
 	w.Partition([]string{"node1", "node2", "node3", "node4"})

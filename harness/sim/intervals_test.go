@@ -37,7 +37,7 @@ func TestBoundsFollowTheIntervals(t *testing.T) {
 				script += "\nallow dead others" // classic has false failures at the default T_fail
 			}
 			for range runs {
-				runScript(t, o, "intervals.txt", []byte(script+deaths))
+				runScript(t, o, "intervals.txt", script+deaths)
 				o.Seed--
 			}
 		})
@@ -47,5 +47,5 @@ func TestBoundsFollowTheIntervals(t *testing.T) {
 // SWIM spreads the news of a join once in each heartbeat interval, so the limit must grow with that interval.
 func TestJoinLimitFollowsTheHeartbeat(t *testing.T) {
 	runScript(t, options(t, "swim", 24), "join.txt",
-		[]byte("cluster 24 swim heartbeat=9s monitor=off\nawait joined\nexpect alive others\n"))
+		"cluster 24 swim heartbeat=9s monitor=off\nawait joined\nexpect alive others\n")
 }

@@ -9,6 +9,7 @@ import (
 	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
+	"gossiprpc/harness/internal/simtest"
 	"gossiprpc/harness/sim"
 	"gossiprpc/internal/gossip"
 )
@@ -16,13 +17,9 @@ import (
 // A proxy makes a dead machine look stalled to one member. That member needs fresh votes when its longer wait ends,
 // although the others have long agreed.
 func TestLateVoterOfTheLibraryGetsVotes(t *testing.T) {
-	library, _ := catalog.ByName("library")
-	c := sim.DefaultConfig(library)
+	c := simtest.Config(t, "library")
 	c.Nodes, c.Judges = 48, harness.NodesAlone
-	w, err := sim.New(c)
-	if err != nil {
-		t.Fatal(err)
-	}
+	w := simtest.World(t, c)
 	w.Run(9 * time.Second)
 	w.Break("node2", "node6", sim.Hanging)
 	w.Unplug("node6")
@@ -47,10 +44,7 @@ func TestTheLibraryIsQuietAfterAVerdict(t *testing.T) {
 	for seed := range uint64(10) {
 		c := sim.DefaultConfig(library)
 		c.Judges, c.Seed = harness.NodesAlone, seed
-		w, err := sim.New(c)
-		if err != nil {
-			t.Fatal(err)
-		}
+		w := simtest.World(t, c)
 		w.Run(30*time.Second + time.Duration(seed)*137*time.Millisecond)
 		verdicts, matrices, callers := 0, 0, map[string]bool{}
 		w.Observe(sim.Hooks{Step: func(s sim.Step) {

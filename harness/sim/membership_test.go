@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"gossiprpc/gossipnode/agreement"
-	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/harness"
+	"gossiprpc/harness/internal/simtest"
 	"gossiprpc/harness/sim"
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/needs"
@@ -19,13 +19,9 @@ func eachVotingCluster(t *testing.T, nodes int, seeds uint64, test func(*testing
 	for _, name := range []string{"random", "rr", "scrr", "brr", "library"} {
 		t.Run(name, func(t *testing.T) {
 			for seed := range seeds {
-				spec, _ := catalog.ByName(name)
-				c := sim.DefaultConfig(spec)
+				c := simtest.Config(t, name)
 				c.Nodes, c.Judges, c.Seed = nodes, harness.NodesAlone, seed+1
-				w, err := sim.New(c)
-				if err != nil {
-					t.Fatal(err)
-				}
+				w := simtest.World(t, c)
 				if !w.AwaitJoined(30 * c.Timing.Fail) {
 					t.Fatalf("seed %d: the nodes have not joined", c.Seed)
 				}

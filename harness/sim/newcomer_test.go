@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"gossiprpc/gossipnode/agreement"
-	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/harness"
+	"gossiprpc/harness/internal/simtest"
 	"gossiprpc/harness/sim"
 	"gossiprpc/internal/needs"
 )
@@ -25,7 +25,7 @@ func TestANewcomerDoesNotTakeOverOldVerdicts(t *testing.T) {
 				o := options(t, "swim", 5)
 				o.Seed, o.Alone, o.Unrecorded = seed+1, true, true
 				script := "cluster 5 swim\nawait settled\npartition node2\nsleep 2m\n" + middle + "\nsleep 1m\nexpect alive others\n"
-				runScript(t, o, "newcomer.txt", []byte(script))
+				runScript(t, o, "newcomer.txt", script)
 			})
 		}
 	}
@@ -41,13 +41,9 @@ func TestNoVerdictOnAMemberThatWasNeverKnownAlive(t *testing.T) {
 			"died": func(w *sim.World) { w.Kill("node5") },
 			"left": func(w *sim.World) { w.Leave("node5") },
 		} {
-			spec, _ := catalog.ByName(c.protocol)
-			config := sim.DefaultConfig(spec)
+			config := simtest.Config(t, c.protocol)
 			config.Nodes, config.Judges = 5, harness.JudgesOf(false, c.alone)
-			w, err := sim.New(config)
-			if err != nil {
-				t.Fatal(err)
-			}
+			w := simtest.World(t, config)
 			w.Run(time.Minute)
 			end(w)
 			w.Run(75 * time.Second)
@@ -94,7 +90,7 @@ func TestANewcomerTakesOverAnOpenSuspicion(t *testing.T) {
 			t.Run(fmt.Sprint(name, " ", seed), func(t *testing.T) {
 				o := options(t, "swim", 3)
 				o.Seed, o.Alone, o.Unrecorded = seed+1, true, true
-				runScript(t, o, "suspicion.txt", []byte(strings.ReplaceAll(script, "; ", "\n")))
+				runScript(t, o, "suspicion.txt", strings.ReplaceAll(script, "; ", "\n"))
 			})
 		}
 	}

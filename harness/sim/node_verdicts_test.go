@@ -5,17 +5,14 @@ import (
 
 	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/harness"
-	"gossiprpc/harness/scenario"
+	"gossiprpc/harness/internal/simtest"
 )
 
 // TestWithoutMonitor runs the three cases and the demo with the nodes' own verdicts.
 func TestWithoutMonitor(t *testing.T) {
 	for _, name := range catalog.Choices() {
 		for _, script := range []string{"single.txt", "simultaneous.txt", "revive.txt", "demo.txt"} {
-			text, err := scenario.Scenarios.ReadFile("scenarios/" + script)
-			if err != nil {
-				t.Fatal(err)
-			}
+			text := simtest.Shipped(t, script)
 			o := options(t, name, 8)
 			o.Alone = true
 			if name == "classic" { // no monitor outvotes its chance mistakes, so it needs a longer T_fail

@@ -14,6 +14,6 @@ func TestTheLibrarySettlesOnASlowNetwork(t *testing.T) {
 		o := options(t, "library", 13)
 		o.Seed, o.Unrecorded = 415+seed, true
 		o.Backend = sim.Backend{Configure: func(c *sim.Config) { c.Peers.Delay = slow }}
-		runScript(t, o, "settle.txt", []byte("cluster 13 library\nawait settled\nexpect alive others\n"))
+		runScript(t, o, "settle.txt", "cluster 13 library\nawait settled\nexpect alive others\n")
 	}
 }

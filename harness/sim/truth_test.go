@@ -7,7 +7,7 @@ import (
 
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
-	"gossiprpc/harness/scenario"
+	"gossiprpc/harness/internal/simtest"
 )
 
 // Each of these scripts has a false expectation and must fail with the given reason.
@@ -40,10 +40,7 @@ func TestScriptsThatMustFail(t *testing.T) {
 	} {
 		for _, p := range protocol.All() {
 			t.Run(fmt.Sprintf("%s/%s", c.name, p.Name), func(t *testing.T) {
-				out, err := scenario.Run(t.Context(), options(t, p.Name, 8), "wrong.txt", []byte(c.script+"\n"))
-				if err != nil {
-					t.Fatal(err)
-				}
+				out := simtest.Run(t, options(t, p.Name, 8), "wrong.txt", c.script+"\n")
 				if reasons := strings.Join(out.Reasons, "\n"); out.Verdict != harness.Fail || !strings.Contains(reasons, c.reason) {
 					t.Errorf("%s, want fail with %q: %s", out.Verdict, c.reason, reasons)
 				}
@@ -63,6 +60,6 @@ await joined
 await alive node1..node8
 `
 	for _, p := range protocol.All() {
-		t.Run(p.Name, func(t *testing.T) { runScript(t, options(t, p.Name, 8), "healed.txt", []byte(script)) })
+		t.Run(p.Name, func(t *testing.T) { runScript(t, options(t, p.Name, 8), "healed.txt", script) })
 	}
 }

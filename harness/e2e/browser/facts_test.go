@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"gossiprpc/harness/internal/script/scriptgen"
+	"gossiprpc/harness/internal/simtest"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/sim"
 	"gossiprpc/internal/needs"
@@ -52,8 +53,7 @@ func playScript(t *testing.T, seed int, script string) played {
 	o := scenario.DefaultOptions()
 	o.Backend, o.Seed, o.Runs = sim.Backend{World: w.watch}, uint64(seed)+1, t.TempDir()
 	o.Diary = func(line []byte) { must(t, w.read(line)) }
-	outcome, err := scenario.Run(t.Context(), o, "test.txt", []byte(script))
-	must(t, err)
+	outcome := simtest.Run(t, o, "test.txt", script)
 	return played{outcome, readStory(t, outcome.Folder), w.facts}
 }
 

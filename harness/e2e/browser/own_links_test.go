@@ -15,21 +15,16 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"gossiprpc/harness/internal/lab/server"
-	"gossiprpc/harness/scenario"
-	"gossiprpc/harness/sim"
+	"gossiprpc/harness/internal/simtest"
 	"gossiprpc/internal/viewer"
 )
 
 // runSingle simulates the test case single with seed 3, and returns the run's folder.
 func runSingle(t *testing.T, protocol string, nodes int) string {
 	t.Helper()
-	names, texts, err := scenario.Shipped()
-	must(t, err)
-	o := scenario.DefaultOptions()
-	o.Backend, o.Protocol, o.Nodes, o.Seed, o.Runs = sim.Backend{}, protocol, nodes, 3, t.TempDir()
-	outcome, err := scenario.Run(t.Context(), o, "single.txt", []byte(texts[slices.Index(names, "single")]))
-	must(t, err)
-	return outcome.Folder
+	o := simtest.Options(t, 3)
+	o.Protocol, o.Nodes = protocol, nodes
+	return simtest.Run(t, o, "single.txt", simtest.Shipped(t, "single.txt")).Folder
 }
 
 // linkedView is what a link must restore, and the messages about it.

@@ -19,6 +19,7 @@ import (
 
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/replay"
+	"gossiprpc/harness/internal/simtest"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/sim"
 	"gossiprpc/internal/machine"
@@ -61,9 +62,7 @@ func tapScript(t *testing.T, seed int, script string) *tapped {
 			run.world.At(run.began+firstPoll, run.poll)
 		}
 	}
-	outcome, err := scenario.Run(t.Context(), o, "test.txt", []byte(script))
-	must(t, err)
-	run.folder = outcome.Folder
+	run.folder = simtest.Run(t, o, "test.txt", script).Folder
 	return run
 }
 

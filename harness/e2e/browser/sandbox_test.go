@@ -8,8 +8,7 @@ import (
 	"testing"
 
 	"gossiprpc/harness"
-	"gossiprpc/harness/scenario"
-	"gossiprpc/harness/sim"
+	"gossiprpc/harness/internal/simtest"
 )
 
 // harshScripts is an expression for the sandbox's script in each variant of each lesson, after a student has done
@@ -28,10 +27,9 @@ const harshScripts = `[...new Set(gossip.course.lessons.flatMap((lesson) => less
 func sandboxAllowsAnyVerdict(t *testing.T, ctx context.Context, address string) {
 	load(ctx, t, address+"#lesson=0", staged)
 	fails := func(script string) (reasons []string) {
-		o := scenario.DefaultOptions()
-		o.Backend, o.Seed, o.Runs, o.Unrecorded = sim.Backend{}, 1, t.TempDir(), true
-		out, err := scenario.Run(t.Context(), o, "script.txt", []byte(script))
-		must(t, err)
+		o := simtest.Options(t, 1)
+		o.Unrecorded = true
+		out := simtest.Run(t, o, "script.txt", script)
 		if out.Verdict == harness.Pass || out.Verdict == harness.Ran {
 			return nil
 		}

@@ -11,17 +11,15 @@ import (
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
 
-	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/harness/internal/lab/simfeed"
-	"gossiprpc/harness/sim"
+	"gossiprpc/harness/internal/simtest"
 	"gossiprpc/internal/viewer"
 )
 
 // recordRun returns the stream of a simulated run of brr with 8 nodes.
 func recordRun(t *testing.T, play func(*simfeed.World)) []byte {
 	t.Helper()
-	spec, _ := catalog.ByName("brr")
-	c := sim.DefaultConfig(spec)
+	c := simtest.Config(t, "brr")
 	c.Nodes, c.Seed = 8, 5
 	var lines []byte
 	w, err := simfeed.New(c, func(at time.Duration, e viewer.Event) {

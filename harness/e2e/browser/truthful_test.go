@@ -14,7 +14,7 @@ import (
 	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/harness/internal/lab/server"
 	"gossiprpc/harness/internal/lab/simfeed"
-	"gossiprpc/harness/scenario"
+	"gossiprpc/harness/internal/simtest"
 	"gossiprpc/harness/sim"
 	"gossiprpc/internal/viewer"
 )
@@ -236,10 +236,7 @@ func openedLate(ctx context.Context, t *testing.T, _ *simulated) {
 	addresses := make(chan string, 1)
 	page := server.LivePage{Ready: func(a string) { addresses <- a }, Trouble: func(err error) { t.Error(err) }}
 	must(t, page.Serve(t.Context(), func(opened func(string)) error {
-		o := scenario.DefaultOptions()
-		o.Backend, o.Seed, o.Runs = sim.Backend{}, 1, t.TempDir()
-		run, err := scenario.Run(t.Context(), o, "test.txt", []byte("cluster 4 rr\nsleep 90s\nkill node4\nsleep 90s\n"))
-		must(t, err)
+		run := simtest.Run(t, simtest.Options(t, 1), "test.txt", "cluster 4 rr\nsleep 90s\nkill node4\nsleep 90s\n")
 		opened(run.Folder)
 		visit(ctx, t, <-addresses)
 		await(ctx, t, "the page plays the death",

@@ -24,11 +24,10 @@ import (
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
 
-	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/lab/server"
 	"gossiprpc/harness/internal/lab/simfeed"
-	"gossiprpc/harness/scenario"
+	"gossiprpc/harness/internal/simtest"
 	"gossiprpc/harness/sim"
 	"gossiprpc/internal/viewer"
 )
@@ -43,8 +42,7 @@ type simulated struct {
 
 func simulate(t testing.TB, nodes int, prepare func(*sim.Config)) *simulated {
 	t.Helper()
-	spec, _ := catalog.ByName("rr")
-	c := sim.DefaultConfig(spec)
+	c := simtest.Config(t, "rr")
 	c.Nodes, c.Seed = nodes, 7
 	if prepare != nil {
 		prepare(&c)
@@ -822,11 +820,10 @@ func actsOfTheLab(ctx context.Context, t *testing.T, run *simulated) {
 
 // pageOfAFile opens an exported run from a file.
 func pageOfAFile(ctx context.Context, t *testing.T, _ *simulated) {
-	o := scenario.DefaultOptions()
-	o.Backend, o.Protocol, o.Seed, o.Runs = sim.Backend{}, "rr", 3, t.TempDir()
+	o := simtest.Options(t, 3)
+	o.Protocol = "rr"
 	script := "cluster 4 rr\nawait joined\nkill node4\nawait dead node4\nexpect dead node4\n"
-	outcome, err := scenario.Run(t.Context(), o, "test.txt", []byte(script))
-	must(t, err)
+	outcome := simtest.Run(t, o, "test.txt", script)
 	path, err := server.Export(t.Context(), outcome.Folder)
 	must(t, err)
 	if info, err := os.Stat(path); err != nil || info.Size() > 3<<20 {

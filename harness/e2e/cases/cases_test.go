@@ -13,8 +13,8 @@ import (
 
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
+	"gossiprpc/harness/internal/simtest"
 	"gossiprpc/harness/scenario"
-	"gossiprpc/harness/sim"
 	"gossiprpc/internal/machine"
 	"gossiprpc/internal/needs"
 	"gossiprpc/monitor/testcase"
@@ -27,27 +27,21 @@ const (
 
 func options(t *testing.T, name string, nodes int, seed uint64) scenario.Options {
 	t.Helper()
-	o := scenario.DefaultOptions()
-	o.Backend, o.Protocol, o.Nodes, o.Seed, o.Runs, o.Unrecorded = sim.Backend{}, name, nodes, seed, t.TempDir(), true
+	o := simtest.Options(t, seed)
+	o.Protocol, o.Nodes, o.Unrecorded = name, nodes, true
 	return o
 }
 
 // runShipped runs a shipped script, after the replacements in its text.
 func runShipped(t *testing.T, o scenario.Options, script string, replacements ...string) scenario.Outcome {
 	t.Helper()
-	text, err := scenario.Scenarios.ReadFile("scenarios/" + script + ".txt")
-	if err != nil {
-		t.Fatal(err)
-	}
-	return runText(t, o, script, strings.NewReplacer(replacements...).Replace(string(text)))
+	text := simtest.Shipped(t, script+".txt")
+	return runText(t, o, script, strings.NewReplacer(replacements...).Replace(text))
 }
 
 func runText(t *testing.T, o scenario.Options, name, text string) scenario.Outcome {
 	t.Helper()
-	out, err := scenario.Run(t.Context(), o, name, []byte(text))
-	if err != nil {
-		t.Fatal(err)
-	}
+	out := simtest.Run(t, o, name, text)
 	if err := os.RemoveAll(out.Folder); err != nil {
 		t.Fatal(err)
 	}

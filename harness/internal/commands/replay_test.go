@@ -10,8 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"gossiprpc/harness/scenario"
-	"gossiprpc/harness/sim"
+	"gossiprpc/harness/internal/simtest"
 )
 
 func TestInstantsAreSecondsSinceTheStart(t *testing.T) {
@@ -32,12 +31,7 @@ func TestInstantsAreSecondsSinceTheStart(t *testing.T) {
 
 // TestReplayHasTheClockOfTheTerminal asks about the moments just before and after a kill in the run's log.
 func TestReplayHasTheClockOfTheTerminal(t *testing.T) {
-	o := scenario.DefaultOptions()
-	o.Backend, o.Seed, o.Runs = sim.Backend{}, 1, t.TempDir()
-	run, err := scenario.Run(t.Context(), o, "test.txt", []byte("cluster 4 rr\nsleep 20s\nkill node4\nsleep 5s\n"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	run := simtest.Run(t, simtest.Options(t, 1), "test.txt", "cluster 4 rr\nsleep 20s\nkill node4\nsleep 5s\n")
 	log, err := os.ReadFile(filepath.Join(run.Folder, "log.txt"))
 	if err != nil || !regexp.MustCompile(`20\.0+ ?s? +kill node4`).Match(log) {
 		t.Fatalf("no kill at 20 s in the log: %v\n%s", err, log)

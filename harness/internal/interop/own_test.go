@@ -11,6 +11,7 @@ import (
 	"gossiprpc/harness/internal/backend/local"
 	"gossiprpc/harness/internal/backend/usernode"
 	"gossiprpc/harness/internal/replay"
+	"gossiprpc/harness/internal/simtest"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/internal/needs"
 )
@@ -31,11 +32,7 @@ func runOwn(t *testing.T, host, script string) scenario.Outcome {
 	}
 	o := scenario.DefaultOptions()
 	o.Backend, o.Protocol, o.Speed, o.Seed, o.Runs = &local.Backend{Own: nodes}, "rr", 5, 1, t.TempDir()
-	out, err := scenario.Run(t.Context(), o, "own.txt", []byte(script))
-	if err != nil {
-		t.Fatal(err)
-	}
-	return out
+	return simtest.Run(t, o, "own.txt", script)
 }
 
 // TestOwnNodeWithAWrongName checks that the user learns under which name the node must register.

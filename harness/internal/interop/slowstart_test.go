@@ -10,6 +10,7 @@ import (
 
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/backend/python"
+	"gossiprpc/harness/internal/simtest"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/internal/needs"
 )
@@ -42,10 +43,7 @@ func (b altered) run(t *testing.T, script string) (scenario.Outcome, string) {
 	var output strings.Builder
 	o := scenario.DefaultOptions()
 	o.Backend, o.Speed, o.Runs, o.Progress = b, 5, t.TempDir(), scenario.NewPrinter(&output)
-	outcome, err := scenario.Run(t.Context(), o, "slow.txt", []byte(script))
-	if err != nil {
-		t.Fatal(err)
-	}
+	outcome := simtest.Run(t, o, "slow.txt", script)
 	return outcome, output.String()
 }
 

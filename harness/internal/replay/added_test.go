@@ -10,8 +10,8 @@ import (
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/backend/local"
 	"gossiprpc/harness/internal/replay"
+	"gossiprpc/harness/internal/simtest"
 	"gossiprpc/harness/scenario"
-	"gossiprpc/harness/sim"
 	"gossiprpc/internal/needs"
 	"gossiprpc/internal/viewer"
 )
@@ -19,8 +19,8 @@ import (
 // TestAddedNodeIsNamedWhenItStarts checks that an added node appears in the stream, with its name,
 // when it starts.
 func TestAddedNodeIsNamedWhenItStarts(t *testing.T) {
-	o := scenario.DefaultOptions()
-	o.Backend, o.Protocol, o.Nodes, o.Speed, o.Seed, o.Runs = sim.Backend{}, "rr", 4, 5, 1, t.TempDir()
+	o := simtest.Options(t, 1)
+	o.Protocol, o.Nodes, o.Speed = "rr", 4, 5
 	out, err := scenario.Run(t.Context(), o, "add.txt",
 		[]byte("cluster $NODES $PROTOCOL\nawait joined\nadd\nawait joined\nexpect alive others\n"))
 	if err != nil || out.Verdict != harness.Pass {

@@ -7,19 +7,13 @@ import (
 	"strings"
 	"testing"
 
+	"gossiprpc/harness/internal/simtest"
 	"gossiprpc/harness/scenario"
-	"gossiprpc/harness/sim"
 )
 
 func runScript(t *testing.T, lines ...string) scenario.Outcome {
 	t.Helper()
-	o := scenario.DefaultOptions()
-	o.Backend, o.Seed, o.Runs = sim.Backend{}, 1, t.TempDir()
-	outcome, err := scenario.Run(t.Context(), o, "test.txt", []byte(strings.Join(lines, "\n")))
-	if err != nil {
-		t.Fatal(err)
-	}
-	return outcome
+	return simtest.Run(t, simtest.Options(t, 1), "test.txt", strings.Join(lines, "\n"))
 }
 
 func TestWhyHasTheMeasuredTimesWithoutAMonitor(t *testing.T) {

@@ -10,8 +10,8 @@ import (
 
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/replay"
+	"gossiprpc/harness/internal/simtest"
 	"gossiprpc/harness/scenario"
-	"gossiprpc/harness/sim"
 	"gossiprpc/internal/recording"
 )
 
@@ -46,8 +46,7 @@ func TestEdition(t *testing.T) {
 // storeRecords simulates a script, and stores its records in place of those of the previous edition.
 func storeRecords(t *testing.T, folder, script string) {
 	t.Helper()
-	o := scenario.DefaultOptions()
-	o.Backend, o.Seed, o.Runs = sim.Backend{}, 1, t.TempDir()
+	o := simtest.Options(t, 1)
 	out, err := scenario.Run(t.Context(), o, "sample.txt", []byte(strings.ReplaceAll(script, "; ", "\n")))
 	if err != nil || out.Verdict != harness.Pass {
 		t.Fatalf("%s: %s %v, %v", script, out.Verdict, out.Reasons, err)

@@ -12,11 +12,11 @@ import (
 	"testing"
 	"time"
 
-	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/process"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/replay"
+	"gossiprpc/harness/internal/simtest"
 	"gossiprpc/harness/sim"
 	"gossiprpc/internal/machine"
 	"gossiprpc/internal/recording"
@@ -48,19 +48,11 @@ func rehearse(t testing.TB, protocolName string, nodes int, lies ...lie) *rehear
 
 func rehearseWith(t testing.TB, protocolName string, nodes int, change func(*sim.Config), lies ...lie) *rehearsal {
 	t.Helper()
-	spec, ok := catalog.ByName(protocolName)
-	if !ok {
-		t.Fatalf("no protocol %s", protocolName)
-	}
 	r := &rehearsal{t: t, records: map[string]*bytes.Buffer{}, lies: lies}
-	c := sim.DefaultConfig(spec)
+	c := simtest.Config(t, protocolName)
 	c.Nodes, c.Epoch, c.Wrap = nodes, started, r.wrap
 	change(&c)
-	w, err := sim.New(c)
-	if err != nil {
-		t.Fatal(err)
-	}
-	r.World = w
+	r.World = simtest.World(t, c)
 	return r
 }
 

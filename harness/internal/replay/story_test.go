@@ -18,8 +18,8 @@ import (
 
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/replay"
+	"gossiprpc/harness/internal/simtest"
 	"gossiprpc/harness/scenario"
-	"gossiprpc/harness/sim"
 	"gossiprpc/internal/machine"
 	"gossiprpc/internal/recording"
 	"gossiprpc/internal/testfile"
@@ -146,8 +146,8 @@ func TestStoredRunsOpen(t *testing.T) {
 // simulated runs a scenario in virtual time, and returns its folder.
 func simulated(t *testing.T) string {
 	t.Helper()
-	o := scenario.DefaultOptions()
-	o.Backend, o.Protocol, o.Nodes, o.Seed, o.Runs = sim.Backend{}, "brr", 4, 7, t.TempDir()
+	o := simtest.Options(t, 7)
+	o.Protocol, o.Nodes = "brr", 4
 	out, err := scenario.Run(t.Context(), o, "test.txt",
 		[]byte("cluster 4 brr\nawait joined\nmenu 1\nkill node4\nawait results\nexpect dead node4\n"))
 	if err != nil || out.Verdict != harness.Pass {

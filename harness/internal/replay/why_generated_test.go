@@ -10,8 +10,7 @@ import (
 
 	"gossiprpc/harness/internal/replay"
 	"gossiprpc/harness/internal/script/scriptgen"
-	"gossiprpc/harness/scenario"
-	"gossiprpc/harness/sim"
+	"gossiprpc/harness/internal/simtest"
 	"gossiprpc/internal/needs"
 	"gossiprpc/internal/viewer"
 )
@@ -19,13 +18,8 @@ import (
 // folderOf returns the folder of a run. Semicolons separate the script's lines.
 func folderOf(t *testing.T, seed int, script string) string {
 	t.Helper()
-	o := scenario.DefaultOptions()
-	o.Backend, o.Seed, o.Runs = sim.Backend{}, uint64(seed)+1, t.TempDir()
-	out, err := scenario.Run(t.Context(), o, "test.txt", []byte(strings.ReplaceAll(script, "; ", "\n")))
-	if err != nil {
-		t.Fatal(err)
-	}
-	return out.Folder
+	o := simtest.Options(t, uint64(seed)+1)
+	return simtest.Run(t, o, "test.txt", strings.ReplaceAll(script, "; ", "\n")).Folder
 }
 
 func TestLaterCommandsDoNotChangeWhy(t *testing.T) {

@@ -10,6 +10,7 @@ import (
 	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/history"
+	"gossiprpc/harness/internal/simtest"
 	"gossiprpc/harness/sim"
 	"gossiprpc/internal/needs"
 )
@@ -140,10 +141,7 @@ func TestRing(t *testing.T) {
 		}
 		c := sim.DefaultConfig(s)
 		c.Nodes, c.Joined = 12, true // node10 comes before node1 in the order of addresses
-		w, err := sim.New(c)
-		if err != nil {
-			t.Fatal(err)
-		}
+		w := simtest.World(t, c)
 		w.Run(time.Minute)
 		names := ring(w)
 		for i, name := range names {

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"gossiprpc/gossipnode/catalog"
+	"gossiprpc/harness/internal/simtest"
 	"gossiprpc/harness/sim"
 	"gossiprpc/monitor/testcase"
 )
@@ -13,13 +13,9 @@ import (
 // withDeadNode returns a cluster of eight whose monitor has declared node8 failed, and the results of its test cases.
 func withDeadNode(t *testing.T, name string, seed uint64) (*sim.World, *[]testcase.Result) {
 	t.Helper()
-	spec, _ := catalog.ByName(name)
-	c := sim.DefaultConfig(spec)
+	c := simtest.Config(t, name)
 	c.Seed = seed
-	w, err := sim.New(c)
-	if err != nil {
-		t.Fatal(err)
-	}
+	w := simtest.World(t, c)
 	var results []testcase.Result
 	w.Observe(sim.Hooks{Result: func(r testcase.Result) { results = append(results, r) }})
 	w.Run(30 * time.Second)

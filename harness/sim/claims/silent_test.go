@@ -8,6 +8,7 @@ import (
 
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/history"
+	"gossiprpc/harness/internal/simtest"
 	"gossiprpc/harness/sim"
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/needs"
@@ -61,10 +62,7 @@ func TestLongRoundRests(t *testing.T) {
 		c := sim.DefaultConfig(s)
 		c.Nodes, c.Joined, c.Lean, c.Spread = 64, true, true, 0
 		c.Epoch = time.Unix(1_800_000_000, 0) // a round boundary
-		w, err := sim.New(c)
-		if err != nil {
-			t.Fatal(err)
-		}
+		w := simtest.World(t, c)
 		w.Run(time.Minute + c.Timing.Gossip/8)
 		dieSilently(w, w.Nodes()[1:]...)
 		w.Run(10 * c.Timing.Gossip)

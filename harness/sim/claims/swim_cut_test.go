@@ -8,6 +8,7 @@ import (
 
 	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness/internal/simtest"
 	"gossiprpc/harness/sim"
 	"gossiprpc/internal/gossip"
 )
@@ -23,10 +24,7 @@ func TestSwimMeetsAgain(t *testing.T) {
 		for seed := range uint64(2) {
 			c := sim.DefaultConfig(spec)
 			c.Nodes, c.Joined, c.Lean, c.Seed = n, true, true, seed
-			w, err := sim.New(c)
-			if err != nil {
-				t.Fatal(err)
-			}
+			w := simtest.World(t, c)
 			var half []string
 			for i := range n / 2 {
 				half = append(half, fmt.Sprintf("node%d", i+1))

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"gossiprpc/gossipnode/agreement"
-	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/harness"
+	"gossiprpc/harness/internal/simtest"
 	"gossiprpc/harness/sim"
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/needs"
@@ -30,13 +30,9 @@ type nodeVerdict struct {
 // joinedSwim starts a cluster, and waits for at most a minute until all nodes have heard of each other.
 func joinedSwim(t *testing.T, variant string, nodes int, seed uint64) *swimCluster {
 	t.Helper()
-	spec, _ := catalog.ByName(variant)
-	config := sim.DefaultConfig(spec)
+	config := simtest.Config(t, variant)
 	config.Nodes, config.Judges, config.Seed = nodes, harness.NodesAlone, seed
-	w, err := sim.New(config)
-	if err != nil {
-		t.Fatal(err)
-	}
+	w := simtest.World(t, config)
 	c := &swimCluster{World: w, t: t}
 	w.Observe(sim.Hooks{Step: func(s sim.Step) {
 		for _, e := range s.Effects {

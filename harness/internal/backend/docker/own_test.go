@@ -7,6 +7,7 @@ import (
 
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/backend/usernode"
+	"gossiprpc/harness/internal/simtest"
 	"gossiprpc/harness/scenario"
 )
 
@@ -51,10 +52,7 @@ func TestOwnNodeThatFails(t *testing.T) {
 	b := withOwn(t, backend(t), "echo sorry; exit 3 # {heartbeat}{gossip}{fail}")
 	o := scenario.DefaultOptions()
 	o.Backend, o.Speed, o.Runs = b, 5, t.TempDir()
-	out, err := scenario.Run(t.Context(), o, "own.txt", []byte("cluster 2 rr\n"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	out := simtest.Run(t, o, "own.txt", "cluster 2 rr\n")
 	reasons := strings.Join(out.Reasons, "\n")
 	for _, want := range []string{"node2 did not start (exit status 3)", "    sorry"} {
 		if out.Verdict != harness.Fail || !strings.Contains(reasons, want) {

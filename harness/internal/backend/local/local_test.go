@@ -23,6 +23,7 @@ import (
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/backend/cluster"
 	"gossiprpc/harness/internal/backend/live"
+	"gossiprpc/harness/internal/simtest"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/internal/admission"
 	"gossiprpc/internal/needs"
@@ -88,10 +89,7 @@ expect alive others
 restart monitor
 await alive others
 `
-	out, err := scenario.Run(t.Context(), options(t, &Backend{Programs: built(t)}), "real.txt", []byte(script))
-	if err != nil {
-		t.Fatal(err)
-	}
+	out := simtest.Run(t, options(t, &Backend{Programs: built(t)}), "real.txt", script)
 	if out.Verdict != harness.Pass || len(out.Cases) != 3 || !out.Cases[0].AtRest {
 		log, _ := os.ReadFile(filepath.Join(out.Folder, "log.txt"))
 		t.Fatalf("%s with %d cases: %v\n%s", out.Verdict, len(out.Cases), out.Reasons, log)
@@ -287,13 +285,10 @@ func TestEnvironmentWithoutOurs(t *testing.T) {
 
 func runShipped(t *testing.T, o scenario.Options, name string) scenario.Outcome {
 	t.Helper()
-	text, err := scenario.Scenarios.ReadFile("scenarios/" + name)
-	if err != nil {
-		t.Fatal(err)
-	}
+	text := simtest.Shipped(t, name)
 	var progress bytes.Buffer
 	o.Nodes, o.Speed, o.Begin, o.Progress = 4, 5, scenario.JustJoined, scenario.NewPrinter(&progress)
-	out, err := scenario.Run(t.Context(), o, name, text)
+	out, err := scenario.Run(t.Context(), o, name, []byte(text))
 	if err != nil || out.Verdict != harness.Pass {
 		t.Fatalf("%s: %v, %v\n%s", out.Verdict, out.Reasons, err, &progress)
 	}

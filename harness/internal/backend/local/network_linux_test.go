@@ -13,6 +13,7 @@ import (
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/backend/cluster"
 	"gossiprpc/harness/internal/backend/live"
+	"gossiprpc/harness/internal/simtest"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/internal/needs"
 )
@@ -61,10 +62,7 @@ loss 0
 `
 	o := options(t, &Backend{Programs: built(t), Relays: true})
 	o.Speed = 5
-	out, err := scenario.Run(t.Context(), o, "relays.txt", []byte(script))
-	if err != nil {
-		t.Fatal(err)
-	}
+	out := simtest.Run(t, o, "relays.txt", script)
 	if out.Verdict != harness.Pass {
 		log, _ := os.ReadFile(filepath.Join(out.Folder, "log.txt"))
 		t.Fatalf("%s: %v\n%s", out.Verdict, out.Reasons, log)

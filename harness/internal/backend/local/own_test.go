@@ -7,7 +7,7 @@ import (
 
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/backend/usernode"
-	"gossiprpc/harness/scenario"
+	"gossiprpc/harness/internal/simtest"
 )
 
 // Programs of users that cannot take part are named, with their last output.
@@ -41,10 +41,7 @@ func TestOwnNodesThatFail(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			out, err := scenario.Run(t.Context(), options(t, &Backend{Programs: built(t), Own: nodes}), "own.txt", []byte(c.script))
-			if err != nil {
-				t.Fatal(err)
-			}
+			out := simtest.Run(t, options(t, &Backend{Programs: built(t), Own: nodes}), "own.txt", c.script)
 			reasons := strings.Join(out.Reasons, "\n")
 			for _, want := range c.want {
 				if out.Verdict != c.verdict || !strings.Contains(reasons, want) {

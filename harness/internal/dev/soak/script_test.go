@@ -7,8 +7,8 @@ import (
 
 	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/harness"
+	"gossiprpc/harness/internal/simtest"
 	"gossiprpc/harness/scenario"
-	"gossiprpc/harness/sim"
 )
 
 // scrrPace returns the pace of eight nodes of scrr.
@@ -66,8 +66,8 @@ func TestScript(t *testing.T) {
 // simulated returns an episodeRunner for a cluster in virtual time.
 func simulated(t *testing.T) *episodeRunner {
 	t.Helper()
-	o := scenario.DefaultOptions()
-	o.Backend, o.Runs, o.Seed, o.Unrecorded = sim.Backend{}, t.TempDir(), 7, true
+	o := simtest.Options(t, 7)
+	o.Unrecorded = true
 	s, err := scenario.Open(t.Context(), o)
 	if err != nil {
 		t.Fatal(err)

@@ -15,8 +15,8 @@ import (
 	"gossiprpc/harness/internal/commands/settings"
 	"gossiprpc/harness/internal/detectors"
 	"gossiprpc/harness/internal/experiments/sweep"
+	"gossiprpc/harness/internal/simtest"
 	"gossiprpc/harness/scenario"
-	"gossiprpc/harness/sim"
 	"gossiprpc/internal/needs"
 )
 
@@ -64,8 +64,8 @@ func TestFreshSeedsKeepTheRequirements(t *testing.T) {
 
 func runScript(t *testing.T, text string) scenario.Outcome {
 	t.Helper()
-	o := scenario.DefaultOptions()
-	o.Backend, o.Runs, o.Nodes, o.Seed, o.Unrecorded = sim.Backend{}, t.TempDir(), 4, 1, true
+	o := simtest.Options(t, 1)
+	o.Nodes, o.Unrecorded = 4, true
 	outcome, err := scenario.Run(t.Context(), o, "advice.txt", []byte(text))
 	if err != nil {
 		t.Fatalf("%v\n%s", err, text)
@@ -151,8 +151,8 @@ func TestALongerStallLengthensTheScriptsDetectionTime(t *testing.T) {
 		var p prediction
 		p.Parameters, p.Alone = catalog.DefaultParameters(spec), true
 		p.Outage, p.Stall = 3*time.Second, stall
-		o := scenario.DefaultOptions()
-		o.Backend, o.Nodes, o.Seed, o.Runs, o.Unrecorded = sim.Backend{}, q.Nodes, 1, t.TempDir(), true
+		o := simtest.Options(t, 1)
+		o.Nodes, o.Unrecorded = q.Nodes, true
 		out, err := scenario.Run(t.Context(), o, "advice.txt", []byte(q.script(p)))
 		if err != nil || out.Verdict != harness.Pass {
 			t.Fatalf("stall %v: %s %q, %v", stall, out.Verdict, out.Reasons, err)

@@ -8,6 +8,7 @@ import (
 
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/history"
+	"gossiprpc/harness/internal/simtest"
 	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/harness/internal/trial"
 	"gossiprpc/harness/sim"
@@ -120,10 +121,7 @@ func TestPushSpread(t *testing.T) {
 	for seed := range uint64(runs) {
 		c := config(setting(t, "random", n), seed+1)
 		c.Spread = 0
-		w, err := sim.New(c)
-		if err != nil {
-			t.Fatal(err)
-		}
+		w := simtest.World(t, c)
 		gossipEvery := c.Timing.Gossip
 		w.Run(30 * time.Second)
 		w.Run(gossipEvery - time.Duration(w.Now().UnixNano()%int64(gossipEvery)) - time.Millisecond) // just before a round

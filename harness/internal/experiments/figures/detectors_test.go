@@ -11,6 +11,7 @@ import (
 	"gossiprpc/gossipnode/detector"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/history"
+	"gossiprpc/harness/internal/simtest"
 	"gossiprpc/harness/internal/trial"
 	"gossiprpc/harness/sim"
 	"gossiprpc/internal/gossip"
@@ -86,10 +87,7 @@ func TestNewsIsOlderThanTheTimeout(t *testing.T) {
 // is older than T_fail.
 func oldNews(t *testing.T, s trial.Trial) float64 {
 	t.Helper()
-	w, err := sim.New(config(s, 1))
-	if err != nil {
-		t.Fatal(err)
-	}
+	w := simtest.World(t, config(s, 1))
 	type beat struct {
 		node   gossip.Address
 		number int32

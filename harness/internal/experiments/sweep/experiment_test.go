@@ -9,8 +9,8 @@ import (
 
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/internal/commands/settings"
+	"gossiprpc/harness/internal/simtest"
 	"gossiprpc/harness/internal/support/terminal"
-	"gossiprpc/harness/scenario"
 	"gossiprpc/internal/testfile"
 )
 
@@ -46,11 +46,8 @@ func TestTFailHasNoPartInAReturn(t *testing.T) {
 // TestColumnsHaveTheCountsOfResultsTxt runs a script whose result has one false failure.
 func TestColumnsHaveTheCountsOfResultsTxt(t *testing.T) {
 	t.Chdir(t.TempDir())
-	text, err := scenario.Scenarios.ReadFile("scenarios/pause.txt")
-	if err != nil {
-		t.Fatal(err)
-	}
-	s, err := New([]string{"--protocol=brr", "--repeat=2"}, "pause.txt", text, nil)
+	text := simtest.Shipped(t, "pause.txt")
+	s, err := New([]string{"--protocol=brr", "--repeat=2"}, "pause.txt", []byte(text), nil)
 	if err == nil {
 		err = s.task(t.Context(), terminal.On(io.Discard))
 	}

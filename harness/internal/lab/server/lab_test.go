@@ -17,8 +17,7 @@ import (
 	"testing/fstest"
 
 	"gossiprpc/harness/internal/replay"
-	"gossiprpc/harness/scenario"
-	"gossiprpc/harness/sim"
+	"gossiprpc/harness/internal/simtest"
 	"gossiprpc/internal/testfile"
 	"gossiprpc/internal/viewer"
 )
@@ -26,13 +25,9 @@ import (
 // recorded runs a script in virtual time, and returns the run's folder.
 func recorded(t *testing.T, script string) string {
 	t.Helper()
-	o := scenario.DefaultOptions()
-	o.Backend, o.Protocol, o.Seed, o.Runs = sim.Backend{}, "rr", 3, t.TempDir()
-	outcome, err := scenario.Run(t.Context(), o, "test.txt", []byte(script))
-	if err != nil {
-		t.Fatal(err)
-	}
-	return outcome.Folder
+	o := simtest.Options(t, 3)
+	o.Protocol = "rr"
+	return simtest.Run(t, o, "test.txt", script).Folder
 }
 
 const shortScript = "cluster 4 rr\nawait joined\nkill node4\nawait dead node4\nexpect dead node4\n"

@@ -6,10 +6,10 @@ import (
 	"testing"
 	"time"
 
-	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/process"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
+	"gossiprpc/harness/internal/simtest"
 	"gossiprpc/harness/sim"
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/viewer"
@@ -150,13 +150,9 @@ func compareNode(t *testing.T, w *World, s *viewer.State, n *process.Node, index
 // TestWatchingChangesNothing checks that a watched world handles as many events as an
 // unwatched one with the same seed.
 func TestWatchingChangesNothing(t *testing.T) {
-	spec, _ := catalog.ByName("scrr")
-	c := sim.DefaultConfig(spec)
+	c := simtest.Config(t, "scrr")
 	c.Nodes, c.Seed = 9, 5
-	plain, err := sim.New(c)
-	if err != nil {
-		t.Fatal(err)
-	}
+	plain := simtest.World(t, c)
 	watched, err := New(c, viewer.NewState().Put)
 	if err != nil {
 		t.Fatal(err)

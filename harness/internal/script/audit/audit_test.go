@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"gossiprpc/harness"
+	"gossiprpc/harness/internal/simtest"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/sim"
 	"gossiprpc/internal/machine"
@@ -21,18 +22,12 @@ const deathAndReturn = "\nexpect rules\nsleep 60s\nkill node8\nawait dead node8\
 
 func options(t *testing.T) scenario.Options {
 	t.Helper()
-	o := scenario.DefaultOptions()
-	o.Backend, o.Seed, o.Runs = sim.Backend{}, 1, t.TempDir()
-	return o
+	return simtest.Options(t, 1)
 }
 
 func run(t *testing.T, o scenario.Options, script string) scenario.Outcome {
 	t.Helper()
-	out, err := scenario.Run(t.Context(), o, "script", []byte(script))
-	if err != nil {
-		t.Fatal(err)
-	}
-	return out
+	return simtest.Run(t, o, "script", script)
 }
 
 // having lists the rules with the given result.
@@ -163,19 +158,16 @@ func (m forgetful) Step(now time.Time, ev machine.Event) []machine.Effect {
 
 // A provider without a record breaks no rule itself, but its list leaves the rules about the ring nothing to examine.
 func TestARuleThatHasExaminedNothingIsNamed(t *testing.T) {
-	single, err := scenario.Scenarios.ReadFile("scenarios/single.txt")
-	if err != nil {
-		t.Fatal(err)
-	}
+	single := simtest.Shipped(t, "single.txt")
 	const idle = `the rule "targets" has examined nothing`
 	for _, c := range []struct {
 		script string
 		nodes  int
 		want   harness.Verdict
 	}{
-		{string(single), 8, harness.Unknown},
-		{string(single), 4, harness.Pass},
-		{"# mine\n" + string(single), 8, harness.Pass},
+		{single, 8, harness.Unknown},
+		{single, 4, harness.Pass},
+		{"# mine\n" + single, 8, harness.Pass},
 	} {
 		o := options(t)
 		o.Protocol, o.Nodes = "rr", c.nodes

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"gossiprpc/gossipnode/catalog"
+	"gossiprpc/harness/internal/simtest"
 	"gossiprpc/harness/sim"
 	"gossiprpc/internal/machine"
 )
@@ -35,10 +36,7 @@ func TestBareMakesAsManyCallsAsANode(t *testing.T) {
 		}
 		return m
 	}
-	w, err := sim.New(c)
-	if err != nil {
-		t.Fatal(err)
-	}
+	w := simtest.World(t, c)
 	w.Run(time.Hour)
 	node, bare := calls/float64(time.Hour/c.Timing.Heartbeat), 0.0
 	for _, w := range wakeUps {
