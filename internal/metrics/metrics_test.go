@@ -13,6 +13,7 @@ import (
 	"go.uber.org/goleak"
 
 	"gossiprpc/internal/metrics"
+	"gossiprpc/internal/testhttp"
 	"gossiprpc/internal/xmlrpc"
 	"gossiprpc/internal/xmlrpc/xmlrpctest"
 )
@@ -108,10 +109,7 @@ func TestServingEnds(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	served := make(chan error, 1)
 	go func() { served <- sampled(nil).Serve(ctx, l, slog.New(slog.DiscardHandler)) }()
-	request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, "http://"+l.Addr().String()+"/healthz", http.NoBody)
-	if err != nil {
-		t.Fatal(err)
-	}
+	request := testhttp.Request(t, t.Context(), http.MethodGet, "http://"+l.Addr().String()+"/healthz", http.NoBody)
 	client := &http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
 	answer, err := client.Do(request)
 	if err != nil || answer.StatusCode != http.StatusOK {

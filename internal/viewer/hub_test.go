@@ -15,6 +15,8 @@ import (
 	"gossiprpc/internal/viewer"
 
 	"go.uber.org/goleak"
+
+	"gossiprpc/internal/testhttp"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -49,10 +51,7 @@ func watch(t *testing.T, server *httptest.Server, query, had string) *watcher {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
 	t.Cleanup(cancel)
-	r, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://hub/"+query, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
+	r := testhttp.Request(t, ctx, http.MethodGet, "http://hub/"+query, nil)
 	r.Header.Set("Last-Event-ID", had)
 	answer, err := server.Client().Do(r)
 	if err != nil {

@@ -15,6 +15,7 @@ import (
 
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/needs"
+	"gossiprpc/internal/testhttp"
 	"gossiprpc/internal/wire"
 	"gossiprpc/internal/xmlrpc"
 	"gossiprpc/internal/xmlrpc/xmlrpctest"
@@ -92,20 +93,8 @@ func openAt(t *testing.T, monitor string) *httptest.Server {
 
 func get(t *testing.T, url string) (status int, kind, body string) {
 	t.Helper()
-	request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, url, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	answer, err := http.DefaultClient.Do(request)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer func() { _ = answer.Body.Close() }()
-	text, err := io.ReadAll(answer.Body)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return answer.StatusCode, answer.Header.Get("Content-Type"), string(text)
+	answer := testhttp.Get(t, url)
+	return answer.StatusCode, answer.Header.Get("Content-Type"), testhttp.Body(t, answer)
 }
 
 var two = original{
@@ -228,15 +217,8 @@ func TestNothingElseIsServed(t *testing.T) {
 	if status, _, _ := get(t, page.URL+"/nowhere"); status != http.StatusNotFound {
 		t.Errorf("/nowhere: %d, want 404", status)
 	}
-	request, err := http.NewRequestWithContext(t.Context(), http.MethodPost, page.URL+"/status", http.NoBody)
-	if err != nil {
-		t.Fatal(err)
-	}
-	answer, err := http.DefaultClient.Do(request)
-	if err != nil {
-		t.Fatal(err)
-	}
-	_ = answer.Body.Close()
+	request := testhttp.Request(t, t.Context(), http.MethodPost, page.URL+"/status", http.NoBody)
+	answer := testhttp.Do(t, request)
 	if answer.StatusCode != http.StatusMethodNotAllowed {
 		t.Errorf("POST /status: %d, want 405", answer.StatusCode)
 	}
@@ -279,15 +261,9 @@ func TestAForeignNameReadsNothing(t *testing.T) {
 			"host":   func(r *http.Request) { r.Host = "rebound.example" },
 			"origin": func(r *http.Request) { r.Header.Set("Origin", "http://rebound.example") },
 		} {
-			request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, page.URL+path, nil)
-			if err != nil {
-				t.Fatal(err)
-			}
+			request := testhttp.Request(t, t.Context(), http.MethodGet, page.URL+path, nil)
 			change(request)
-			answer, err := http.DefaultClient.Do(request)
-			if err != nil {
-				t.Fatal(err)
-			}
+			answer := testhttp.Do(t, request)
 			text, err := io.ReadAll(answer.Body)
 			_ = answer.Body.Close()
 			if err != nil || answer.StatusCode < 400 || strings.Contains(string(text), "node1") {

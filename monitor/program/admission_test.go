@@ -11,6 +11,7 @@ import (
 
 	"gossiprpc/internal/needs"
 	"gossiprpc/internal/testfile"
+	"gossiprpc/internal/testhttp"
 )
 
 // get requests url from a local address on loopback.
@@ -19,20 +20,13 @@ func get(t *testing.T, from, url string) (string, error) {
 	d := &net.Dialer{LocalAddr: &net.TCPAddr{IP: net.ParseIP(from)}}
 	transport := &http.Transport{DialContext: d.DialContext}
 	defer transport.CloseIdleConnections()
-	r, err := http.NewRequestWithContext(t.Context(), http.MethodGet, url, http.NoBody)
-	if err != nil {
-		t.Fatal(err)
-	}
+	r := testhttp.Request(t, t.Context(), http.MethodGet, url, http.NoBody)
 	response, err := transport.RoundTrip(r)
 	if err != nil {
 		return "", err
 	}
 	defer response.Body.Close()
-	text, err := io.ReadAll(response.Body)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return string(text), nil
+	return testhttp.Body(t, response), nil
 }
 
 // TestOnlyAllowedNetworksReachMonitorAndPage checks that --allow applies to the monitor and

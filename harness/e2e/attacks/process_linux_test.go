@@ -22,6 +22,7 @@ import (
 	"gossiprpc/harness/internal/backend/local"
 	"gossiprpc/internal/needs"
 	"gossiprpc/internal/testfile"
+	"gossiprpc/internal/testhttp"
 	"gossiprpc/internal/xmlrpc"
 	"gossiprpc/internal/xmlrpc/xmlrpctest"
 )
@@ -161,10 +162,7 @@ func (p process) ask(t *testing.T, method string, args ...xmlrpc.Value) (xmlrpc.
 // post sends a document and returns the answer's status and text.
 func (p process) post(t *testing.T, document []byte, headers ...string) (int, string) {
 	t.Helper()
-	r, err := http.NewRequestWithContext(t.Context(), http.MethodPost, "http://"+p.address+"/RPC2", bytes.NewReader(document))
-	if err != nil {
-		t.Fatal(err)
-	}
+	r := testhttp.Request(t, t.Context(), http.MethodPost, "http://"+p.address+"/RPC2", bytes.NewReader(document))
 	r.Header.Set("Content-Type", "text/xml")
 	for i := 0; i < len(headers); i += 2 {
 		r.Header.Set(headers[i], headers[i+1])

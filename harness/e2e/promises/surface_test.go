@@ -18,6 +18,7 @@ import (
 	"gossiprpc/harness/internal/backend/local"
 	"gossiprpc/internal/needs"
 	"gossiprpc/internal/testfile"
+	"gossiprpc/internal/testhttp"
 	"gossiprpc/internal/xmlrpc"
 	"gossiprpc/internal/xmlrpc/xmlrpctest"
 )
@@ -148,14 +149,8 @@ func TestRoutesAndMethods(t *testing.T) {
 	}
 	for _, page := range pages {
 		ctx, cancel := context.WithTimeout(t.Context(), patience) // the stream of events does not end
-		request, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+page, nil)
-		if err != nil {
-			t.Fatal(err)
-		}
-		response, err := http.DefaultClient.Do(request)
-		if err != nil {
-			t.Fatal(err)
-		}
+		request := testhttp.Request(t, ctx, http.MethodGet, "http://"+page, nil)
+		response := testhttp.Do(t, request)
 		if response.StatusCode != http.StatusOK {
 			t.Errorf("%s: %s", page, response.Status)
 		}

@@ -21,6 +21,7 @@ import (
 	"gossiprpc/harness/internal/backend/local"
 	"gossiprpc/internal/needs"
 	"gossiprpc/internal/testfile"
+	"gossiprpc/internal/testhttp"
 )
 
 // patience is a time limit that allows for a very busy machine.
@@ -64,20 +65,8 @@ func start(t *testing.T, folder, name string, args ...string) process {
 
 func (p process) get(t *testing.T, path string) (int, string) {
 	t.Helper()
-	request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, p.page+path, http.NoBody)
-	if err != nil {
-		t.Fatal(err)
-	}
-	answer, err := http.DefaultClient.Do(request)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer func() { _ = answer.Body.Close() }()
-	text, err := io.ReadAll(answer.Body)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return answer.StatusCode, string(text)
+	answer := testhttp.Get(t, p.page+path)
+	return answer.StatusCode, testhttp.Body(t, answer)
 }
 
 // await reads the metrics until they contain all of these lines.

@@ -5,7 +5,6 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"io"
 	"net/http"
 	"slices"
 	"strings"
@@ -17,6 +16,7 @@ import (
 	"gossiprpc/harness/internal/lab/websim"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/sim"
+	"gossiprpc/internal/testhttp"
 )
 
 // openLab runs a lab in virtual time, and returns its page's address.
@@ -50,24 +50,13 @@ func openLabOn(t *testing.T, b harness.Backend) string {
 // tell posts an action and returns the answer.
 func tell(t *testing.T, address, token, origin, body string) (status int, text string) {
 	t.Helper()
-	r, err := http.NewRequestWithContext(t.Context(), http.MethodPost, address+"act", strings.NewReader(body))
-	if err != nil {
-		t.Fatal(err)
-	}
+	r := testhttp.Request(t, t.Context(), http.MethodPost, address+"act", strings.NewReader(body))
 	r.Header.Set("X-Lab-Token", token)
 	if origin != "" {
 		r.Header.Set("Origin", origin)
 	}
-	answer, err := http.DefaultClient.Do(r)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer answer.Body.Close()
-	all, err := io.ReadAll(answer.Body)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return answer.StatusCode, string(all)
+	answer := testhttp.Do(t, r)
+	return answer.StatusCode, testhttp.Body(t, answer)
 }
 
 func tokenOf(address string) string {
@@ -75,27 +64,18 @@ func tokenOf(address string) string {
 	return parts[len(parts)-1]
 }
 
-// events reads a lab's event stream.
+// events reads the event stream of a lab or a live page.
 type events struct {
 	t     *testing.T
 	lines *bufio.Scanner
 }
 
-func watchLab(t *testing.T, address string) *events {
+func watchPage(t *testing.T, address string) *events {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
-	r, err := http.NewRequestWithContext(ctx, http.MethodGet, address+"events", nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	answer, err := http.DefaultClient.Do(r)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() {
-		cancel()
-		_ = answer.Body.Close()
-	})
+	t.Cleanup(cancel)
+	r := testhttp.Request(t, ctx, http.MethodGet, address+"events", nil)
+	answer := testhttp.Do(t, r)
 	return &events{t, bufio.NewScanner(answer.Body)}
 }
 
@@ -121,7 +101,7 @@ func TestNodeKilledOnThePageIsFoundDead(t *testing.T) {
 			t.Errorf("no %s in the page", want)
 		}
 	}
-	e := watchLab(t, address)
+	e := watchPage(t, address)
 	e.await(`"k":"run","version":1,"source":"live","protocol":"rr"`)
 	e.await(`"k":"voice","node":4,"eligible":true`)
 	if status, text := tell(t, address, token, "", `{"do":"kill","nodes":["node5"]}`); status != http.StatusOK {
@@ -185,7 +165,7 @@ func TestActsABackendHas(t *testing.T) {
 func TestOneMoreNode(t *testing.T) {
 	address := openLab(t)
 	token := tokenOf(address)
-	e := watchLab(t, address)
+	e := watchPage(t, address)
 	e.await(`"k":"voice","node":4,"eligible":true`)
 	if status, text := tell(t, address, token, "", `{"do":"add"}`); status != http.StatusOK {
 		t.Fatalf("add: %d %s", status, text)
@@ -209,7 +189,7 @@ func TestOneMoreNode(t *testing.T) {
 func TestNoMoreNodesThanCanBeFollowed(t *testing.T) {
 	address := openLab(t)
 	token := tokenOf(address)
-	e := watchLab(t, address)
+	e := watchPage(t, address)
 	e.await(`"k":"start","who":"node5"`)
 	for i := 6; i <= MostNodes; i++ {
 		if status, text := tell(t, address, token, "", `{"do":"add"}`); status != http.StatusOK {
@@ -248,7 +228,7 @@ func (c brittleCluster) Wait(ctx context.Context, d time.Duration) error {
 func TestClusterThatBreaksDownIsToldAndReplaced(t *testing.T) {
 	var broken atomic.Bool
 	address := openLabOn(t, brittle{sim.Backend{Live: true}, &broken})
-	e := watchLab(t, address)
+	e := watchPage(t, address)
 	e.await(`"k":"voice"`)
 	broken.Store(true)
 	e.await(`"text":"the cluster has broken down: node3 has ended by itself`)
@@ -267,7 +247,7 @@ func TestClusterThatBreaksDownIsToldAndReplaced(t *testing.T) {
 func TestActsThatAreRefused(t *testing.T) {
 	address := openLab(t)
 	token := tokenOf(address)
-	watchLab(t, address).await(`"k":"voice"`)
+	watchPage(t, address).await(`"k":"voice"`)
 	for _, c := range []struct {
 		token, origin, body string
 		status              int
@@ -323,7 +303,7 @@ func TestActsThatAreRefused(t *testing.T) {
 // A browser may pause the simulation and then go away.
 func TestAnActionEndsAPause(t *testing.T) {
 	address := openLab(t)
-	e := watchLab(t, address)
+	e := watchPage(t, address)
 	e.await(`"k":"voice","node":4,"eligible":true`)
 	for _, act := range []string{`{"do":"pace","rate":0}`, `{"do":"kill","nodes":["node5"]}`} {
 		if status, text := tell(t, address, tokenOf(address), "", act); status != http.StatusOK {
@@ -335,9 +315,9 @@ func TestAnActionEndsAPause(t *testing.T) {
 
 func TestOneViewerCannotPauseAnother(t *testing.T) {
 	address := openLab(t)
-	e := watchLab(t, address)
+	e := watchPage(t, address)
 	e.await(`"k":"voice","node":4,"eligible":true`)
-	watchLab(t, address).await(`"k":"voice"`)
+	watchPage(t, address).await(`"k":"voice"`)
 	for _, act := range []string{`{"do":"kill","nodes":["node5"]}`, `{"do":"pace","rate":0}`} {
 		if status, text := tell(t, address, tokenOf(address), "", act); status != http.StatusOK {
 			t.Fatalf("%s: %d %s", act, status, text)
@@ -349,7 +329,7 @@ func TestOneViewerCannotPauseAnother(t *testing.T) {
 // The page learns of a new cluster from its events, and cannot end a pause before that.
 func TestALatePauseDoesNotHideANewCluster(t *testing.T) {
 	address := openLab(t)
-	e := watchLab(t, address)
+	e := watchPage(t, address)
 	e.await(`"k":"voice"`)
 	// At the slowest pace, the pause arrives before any time has passed in the new cluster.
 	for _, act := range []string{
@@ -372,7 +352,7 @@ func TestScriptsOwnClusterLine(t *testing.T) {
 		"await joined":                 `"text":"script: script.txt:1: no cluster yet`,
 	} {
 		address := openLab(t)
-		e := watchLab(t, address)
+		e := watchPage(t, address)
 		act, err := json.Marshal(map[string]string{"do": "script", "text": script})
 		if err != nil {
 			t.Fatal(err)
@@ -388,7 +368,7 @@ func TestScriptsOwnClusterLine(t *testing.T) {
 func TestARunWithoutRecordsShowsItsVerdict(t *testing.T) {
 	for _, start := range []string{"cluster 65 brr", `cluster 64 brr\nadd`} {
 		address := openLab(t)
-		e := watchLab(t, address)
+		e := watchPage(t, address)
 		run := func(script string) bool {
 			status, _ := tell(t, address, tokenOf(address), "", `{"do":"script","text":"`+script+`"}`)
 			return status == http.StatusOK

@@ -1,51 +1,13 @@
 package server
 
 import (
-	"bufio"
 	"context"
 	"errors"
-	"net/http"
-	"strings"
 	"testing"
-	"time"
 
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/sim"
 )
-
-// browser reads the stream of a page.
-type browser struct {
-	t      *testing.T
-	answer *http.Response
-	lines  *bufio.Scanner
-}
-
-func browse(t *testing.T, address string) *browser {
-	t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
-	t.Cleanup(cancel)
-	r, err := http.NewRequestWithContext(ctx, http.MethodGet, address+"/events", nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	answer, err := http.DefaultClient.Do(r)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = answer.Body.Close() })
-	return &browser{t, answer, bufio.NewScanner(answer.Body)}
-}
-
-// until reads up to a line with the text.
-func (b *browser) until(text string) {
-	b.t.Helper()
-	for b.lines.Scan() {
-		if strings.Contains(b.lines.Text(), text) {
-			return
-		}
-	}
-	b.t.Fatalf("the stream has ended without %s: %v", text, b.lines.Err())
-}
 
 // simulate runs a scenario in which a node dies.
 func simulate(t *testing.T, opened func(string)) error {
@@ -65,17 +27,17 @@ const (
 func TestThePageShowsTheEndOfARun(t *testing.T) {
 	addresses := make(chan string, 1)
 	page := LivePage{Ready: func(a string) { addresses <- a }, Trouble: func(err error) { t.Error(err) }}
-	var b *browser
+	var b *events
 	own := errors.New("the run's own")
 	err := page.Serve(t.Context(), func(opened func(string)) error {
-		b = browse(t, <-addresses)
+		b = watchPage(t, <-addresses+"/")
 		return errors.Join(own, simulate(t, opened))
 	})
 	if !errors.Is(err, own) {
 		t.Error(err)
 	}
-	b.until(lastVerdict)
-	b.until(endOfRun)
+	b.await(lastVerdict)
+	b.await(endOfRun)
 }
 
 // TestThePageStaysForItsViewers checks that the page is served until Ctrl-C if a browser shows it,
@@ -88,13 +50,13 @@ func TestThePageStaysForItsViewers(t *testing.T) {
 			Ready: func(a string) { addresses <- a }, Trouble: func(err error) { t.Error(err) },
 			Stay: func() {
 				stayed = true
-				browse(t, address).until(endOfRun) // the page can still be opened
+				watchPage(t, address+"/").await(endOfRun) // the page can still be opened
 				interrupt()
 			},
 		}
 		err := page.Serve(ctx, func(opened func(string)) error {
 			if address = <-addresses; watched {
-				browse(t, address)
+				watchPage(t, address+"/")
 			}
 			return simulate(t, opened)
 		})

@@ -18,6 +18,7 @@ import (
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/backend/local/relay"
 	"gossiprpc/internal/needs"
+	"gossiprpc/internal/testhttp"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -84,10 +85,7 @@ func (c *cluster) call(from *http.Client, to string, patience time.Duration) err
 	ctx, cancel := context.WithTimeout(c.t.Context(), patience)
 	defer cancel()
 	const said = "hello, who is there?"
-	r, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://"+c.public[to], strings.NewReader(said))
-	if err != nil {
-		c.t.Fatal(err)
-	}
+	r := testhttp.Request(c.t, ctx, http.MethodPost, "http://"+c.public[to], strings.NewReader(said))
 	answer, err := from.Do(r)
 	if err != nil {
 		return err
@@ -308,10 +306,7 @@ func TestRefusal(t *testing.T) {
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), long)
 	defer cancel()
-	r, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+p.Public, http.NoBody)
-	if err != nil {
-		t.Fatal(err)
-	}
+	r := testhttp.Request(t, ctx, http.MethodGet, "http://"+p.Public, http.NoBody)
 	if answer, err := http.DefaultClient.Do(r); err == nil {
 		_ = answer.Body.Close()
 		t.Error("answered")
