@@ -30,9 +30,6 @@ func TestARunWithoutAStorySaysSo(t *testing.T) {
 	o.Backend, o.Runs, o.Progress = goodBackend(), t.TempDir(), &p
 	o.Opened = func(folder string) {
 		records := filepath.Join(folder, harness.RecordFolder)
-		if err := os.Mkdir(records, 0o755); err != nil {
-			t.Fatal(err)
-		}
 		testfile.Write(t, filepath.Join(records, "node1-1.rec"), "something else")
 	}
 	out, err := Run(t.Context(), o, "mine.txt", []byte(begin+"expect alive others\n"))

@@ -41,3 +41,13 @@ func Temp(tb testing.TB, name, text string) string {
 	Write(tb, path, text)
 	return path
 }
+
+// Copy copies a folder into a new temporary one, and returns that.
+func Copy(tb testing.TB, folder string) string {
+	tb.Helper()
+	to := tb.TempDir()
+	if err := os.CopyFS(to, os.DirFS(folder)); err != nil {
+		tb.Fatal(err)
+	}
+	return to
+}

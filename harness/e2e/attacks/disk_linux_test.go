@@ -46,7 +46,7 @@ func TestDiskIsAway(t *testing.T) {
 			p := start(t, "", "monitor", "--results", results, "--heartbeat", "100ms", "--gossip", "300ms", "--fail", "1s")
 			mend := c.fault(t, dir)
 			playOneDeath(t, p)
-			await(t, "the menu says that the result is not written", func() bool {
+			until(t, "the menu says that the result is not written", func() bool {
 				said, err := os.ReadFile(p.stdout)
 				return err == nil && bytes.Contains(said, []byte(c.says))
 			})
@@ -54,7 +54,7 @@ func TestDiskIsAway(t *testing.T) {
 				t.Fatalf("while nothing can be written the file has %q, %v", block, err)
 			}
 			mend()
-			await(t, "the result is written", func() bool {
+			until(t, "the result is written", func() bool {
 				said, err := os.ReadFile(p.stdout)
 				return err == nil && bytes.Contains(said, []byte("results.jsonl: all results are written")) &&
 					bytes.Contains(said, []byte("results.txt: all results are written"))
@@ -144,21 +144,6 @@ func run(t *testing.T, name string, args ...string) {
 	// The test's context cannot be used here, because it has ended when cleanups run.
 	if out, err := exec.Command(name, args...).CombinedOutput(); err != nil {
 		t.Fatalf("%s %v: %v: %s", name, args, err, out)
-	}
-}
-
-// await waits until a condition holds.
-func await(t *testing.T, what string, holds func() bool) {
-	t.Helper()
-	look := time.NewTicker(20 * time.Millisecond)
-	defer look.Stop()
-	limit := time.After(patience)
-	for !holds() {
-		select {
-		case <-look.C:
-		case <-limit:
-			t.Fatalf("in vain: %s", what)
-		}
 	}
 }
 

@@ -23,6 +23,7 @@ import (
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/sim"
 	"gossiprpc/internal/machine"
+	"gossiprpc/internal/testfile"
 	"gossiprpc/internal/viewer"
 	"gossiprpc/internal/wire"
 	"gossiprpc/monitor/core"
@@ -141,8 +142,7 @@ func joinedLate(events []timed, n int) (late []timed) {
 // without returns a copy of the run's folder that lacks some files, and the story that is made from the rest.
 func (run *tapped) without(t *testing.T, patterns ...string) (folder, story string) {
 	t.Helper()
-	folder = t.TempDir()
-	must(t, os.CopyFS(folder, os.DirFS(run.folder)))
+	folder = testfile.Copy(t, run.folder)
 	for _, pattern := range patterns {
 		paths, err := filepath.Glob(filepath.Join(folder, pattern))
 		must(t, err)

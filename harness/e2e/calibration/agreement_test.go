@@ -14,6 +14,7 @@ import (
 
 	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/harness/scenario"
+	"gossiprpc/internal/testfile"
 )
 
 // outcome runs a script in simulation, and returns its verdict.json and what the command has printed.
@@ -36,10 +37,7 @@ func (l lab) outcome(t *testing.T, arguments string) (o scenario.Outcome, out st
 func (l lab) configure(t *testing.T, fields string) {
 	t.Helper()
 	dir := filepath.Join(string(l), "config_files")
-	err := errors.Join(os.Mkdir(dir, 0o755), os.WriteFile(filepath.Join(dir, "monitor.json"), []byte(fields), 0o644))
-	if err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, filepath.Join(dir, "monitor.json"), fields)
 	t.Cleanup(func() {
 		if err := os.RemoveAll(dir); err != nil {
 			t.Error(err)

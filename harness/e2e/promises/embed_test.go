@@ -1,7 +1,6 @@
 package promises
 
 import (
-	"os"
 	"os/exec"
 	"path"
 	"path/filepath"
@@ -22,10 +21,7 @@ func ownModule(t *testing.T, name string) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	module := t.TempDir()
-	if err := os.CopyFS(module, os.DirFS(filepath.Join("testdata", name))); err != nil {
-		t.Fatal(err)
-	}
+	module := testfile.Copy(t, filepath.Join("testdata", name))
 	sums := testfile.Text(t, filepath.Join(root, "go.sum"))
 	own, _, _ := strings.Cut(reflect.TypeFor[local.Backend]().PkgPath(), "/harness/") // path of this module
 	for name, text := range map[string]string{

@@ -126,9 +126,7 @@ func changed(t *testing.T, program string, changes [][2]string) string {
 		text = strings.Replace(text, c[0], c[1], 1)
 	}
 	folder := t.TempDir()
-	if err := os.WriteFile(filepath.Join(folder, filepath.Base(program)), []byte(text), 0o644); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, filepath.Join(folder, filepath.Base(program)), text)
 	return folder
 }
 

@@ -15,9 +15,6 @@ import (
 // folder makes a contestant in the working directory.
 func folder(t *testing.T, name string) {
 	t.Helper()
-	if err := os.Mkdir(name, 0o755); err != nil {
-		t.Fatal(err)
-	}
 	for file, text := range map[string]string{"start": "true", "contestant.json": `{"parameters": {"wait": "1s"}}`} {
 		testfile.Write(t, filepath.Join(name, file), text)
 	}

@@ -26,10 +26,7 @@ func TestAddedNodeIsNamedWhenItStarts(t *testing.T) {
 	if err != nil || out.Verdict != harness.Pass {
 		t.Fatalf("%s %v, %v", out.Verdict, out.Reasons, err)
 	}
-	run, err := replay.Open(out.Folder)
-	if err != nil {
-		t.Fatal(err)
-	}
+	run := openRun(t, out.Folder)
 	var named, act, start time.Duration
 	begun := 0
 	err = run.Stream(t.Context(), func(at time.Duration, e viewer.Event) {

@@ -101,10 +101,7 @@ func TestFollowedRunIsTheReplayedOne(t *testing.T) {
 `
 	write(t, folder, "events.jsonl", diary)
 	write(t, folder, "verdict.json", `{"verdict":"pass"}`)
-	run, err := replay.Open(folder)
-	if err != nil {
-		t.Fatal(err)
-	}
+	run := openRun(t, folder)
 	var finished, followed []string
 	collect := func(lines *[]string) replay.Put {
 		return func(at time.Duration, e viewer.Event) {

@@ -88,9 +88,6 @@ func (r *rehearsal) wrap(l sim.Life, m machine.Machine) machine.Machine {
 func (r *rehearsal) write() string {
 	r.t.Helper()
 	run := r.t.TempDir()
-	if err := os.Mkdir(filepath.Join(run, "records"), 0o755); err != nil {
-		r.t.Fatal(err)
-	}
 	for name, b := range r.records {
 		testfile.Write(r.t, filepath.Join(run, "records", name), b.Bytes())
 	}

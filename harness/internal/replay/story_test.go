@@ -33,10 +33,7 @@ const stored = "testdata/feff13d"
 // rules.
 func otherRules(t *testing.T, run string) string {
 	t.Helper()
-	folder := t.TempDir()
-	if err := os.CopyFS(folder, os.DirFS(run)); err != nil {
-		t.Fatal(err)
-	}
+	folder := testfile.Copy(t, run)
 	paths, err := filepath.Glob(filepath.Join(folder, "records", "*.rec"))
 	if err != nil || len(paths) == 0 {
 		t.Fatalf("%d records, %v", len(paths), err)
@@ -161,11 +158,8 @@ func simulated(t *testing.T) string {
 func TestARunKeepsItsStory(t *testing.T) {
 	run := simulated(t)
 	var played bytes.Buffer
-	records, err := replay.Open(run)
-	if err != nil {
-		t.Fatal(err)
-	}
-	err = records.Stream(t.Context(), func(at time.Duration, e viewer.Event) {
+	records := openRun(t, run)
+	err := records.Stream(t.Context(), func(at time.Duration, e viewer.Event) {
 		line, err := viewer.AppendLine(nil, at, e)
 		if err != nil {
 			t.Error(err)

@@ -76,10 +76,7 @@ func TestStreamOfRecordsIsThatOfTheRun(t *testing.T) {
 			r.Restart("node6", "monitor")
 			r.Run(30 * time.Second)
 
-			run, err := replay.Open(r.write())
-			if err != nil {
-				t.Fatal(err)
-			}
+			run := openRun(t, r.write())
 			recorded := lines{t: t, calls: map[uint64]string{}}
 			if err := run.Stream(t.Context(), recorded.put); err != nil {
 				t.Fatal(err)
@@ -112,10 +109,7 @@ func TestStreamHasWhatTheHarnessDid(t *testing.T) {
 {"at_s":35,"event":"wrong","detail":"node1 is running"}
 {"at_s":36,"event":"restart","detail":["no`)
 	write(t, folder, "verdict.json", `{"verdict":"fail","reasons":["one","two"],"notes":["three"]}`)
-	run, err := replay.Open(folder)
-	if err != nil {
-		t.Fatal(err)
-	}
+	run := openRun(t, folder)
 	var got []string
 	var first viewer.Event
 	if err := run.Stream(t.Context(), func(at time.Duration, e viewer.Event) {
@@ -178,15 +172,22 @@ func TestDiaryThatIsNone(t *testing.T) {
 	} {
 		folder := killed(t, "rr").write()
 		write(t, folder, "events.jsonl", text)
-		run, err := replay.Open(folder)
-		if err != nil {
-			t.Fatal(err)
-		}
-		err = run.Stream(t.Context(), func(time.Duration, viewer.Event) {})
+		run := openRun(t, folder)
+		err := run.Stream(t.Context(), func(time.Duration, viewer.Event) {})
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: error %v, want %q", text, err, want)
 		}
 	}
+}
+
+// openRun reads the records in a run's folder.
+func openRun(t testing.TB, folder string) *replay.Run {
+	t.Helper()
+	run, err := replay.Open(folder)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return run
 }
 
 func write(t *testing.T, folder, name, text string) {

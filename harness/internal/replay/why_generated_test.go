@@ -8,7 +8,6 @@ import (
 	"testing"
 	"time"
 
-	"gossiprpc/harness/internal/replay"
 	"gossiprpc/harness/internal/script/scriptgen"
 	"gossiprpc/harness/internal/simtest"
 	"gossiprpc/internal/needs"
@@ -49,12 +48,9 @@ func TestWhyNamesTheTrueLastObserverOrNone(t *testing.T) {
 			"restart monitor", "await dead node6",
 		}[seed%4] + "; sleep 25s"
 		folder := folderOf(t, seed, script)
-		run, err := replay.Open(folder)
-		if err != nil {
-			t.Fatal(err)
-		}
+		run := openRun(t, folder)
 		began, last := map[string]time.Duration{}, time.Duration(0)
-		err = run.Stream(t.Context(), func(at time.Duration, e viewer.Event) {
+		err := run.Stream(t.Context(), func(at time.Duration, e viewer.Event) {
 			if e, ok := e.(viewer.Opinion); ok && e.Of == 5 && e.Suspect {
 				began[fmt.Sprint(e.Node+1)], last = at, at
 			}
@@ -78,12 +74,9 @@ func TestWhyNamesTheTrueLastObserverOrNone(t *testing.T) {
 func TestOnlyACallCanGoUnanswered(t *testing.T) {
 	for seed := range needs.BySize(3, len(scriptgen.Detectors)) {
 		script := scriptgen.Cluster(seed, 16).Line() + "; allow dead others; sleep 20s; kill node1; sleep 15s"
-		run, err := replay.Open(folderOf(t, seed, script))
-		if err != nil {
-			t.Fatal(err)
-		}
+		run := openRun(t, folderOf(t, seed, script))
 		killed, called, suspicions := false, map[int]bool{}, 0
-		err = run.Stream(t.Context(), func(at time.Duration, e viewer.Event) {
+		err := run.Stream(t.Context(), func(at time.Duration, e viewer.Event) {
 			switch e := e.(type) {
 			case viewer.Act:
 				killed = killed || e.What == "kill"

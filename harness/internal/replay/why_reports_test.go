@@ -8,7 +8,6 @@ import (
 	"testing"
 	"time"
 
-	"gossiprpc/harness/internal/replay"
 	"gossiprpc/internal/needs"
 	"gossiprpc/internal/viewer"
 )
@@ -57,17 +56,14 @@ func TestWhyAgreesWithAtIfReportsAreLost(t *testing.T) {
 // for a while when the monitor learnt of that, or stopped waiting for it, and at once gave the verdict.
 func lateReport(t *testing.T, folder string, node int) (verdictAt time.Duration, observer string) {
 	t.Helper()
-	run, err := replay.Open(folder)
-	if err != nil {
-		t.Fatal(err)
-	}
+	run := openRun(t, folder)
 	suspects, known, freed := map[int]time.Duration{}, map[int]bool{}, map[time.Duration]string{}
 	free := func(at time.Duration, by int) {
 		if since, ok := suspects[by]; ok && !known[by] && at-since > time.Second/4 {
 			freed[at] = fmt.Sprint("node", by+1)
 		}
 	}
-	err = run.Stream(t.Context(), func(at time.Duration, e viewer.Event) {
+	err := run.Stream(t.Context(), func(at time.Duration, e viewer.Event) {
 		switch e := e.(type) {
 		case viewer.Opinion:
 			if e.Of == node && e.Suspect {

@@ -10,6 +10,8 @@ import (
 	"strings"
 	"testing"
 	"testing/fstest"
+
+	"gossiprpc/internal/testfile"
 )
 
 func TestShippedContestantsNameTheirTimeouts(t *testing.T) {
@@ -78,9 +80,7 @@ func TestFolderWithoutDescription(t *testing.T) {
 	if _, err := Find(folder); Is(folder) || !strings.Contains(fmt.Sprint(err), "with the name start") {
 		t.Errorf("an empty folder: %v, is a contestant: %t", err, Is(folder))
 	}
-	if err := os.WriteFile(filepath.Join(folder, Script), []byte("a"), 0o644); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, filepath.Join(folder, Script), "a")
 	if _, err := Find(folder); err != nil || !Is(folder) {
 		t.Errorf("a folder with only a script: %v, is a contestant: %t", err, Is(folder))
 	}

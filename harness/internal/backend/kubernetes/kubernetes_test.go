@@ -13,6 +13,7 @@ import (
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/backend/live"
 	"gossiprpc/internal/needs"
+	"gossiprpc/internal/testfile"
 )
 
 func spec(t *testing.T, nodes int) harness.ClusterSpec {
@@ -118,9 +119,7 @@ func TestLeases(t *testing.T) {
 		return strings.Join(names, " ")
 	}
 	write := func(name, value string) {
-		if err := os.WriteFile(filepath.Join(folder, "namespaces", name), []byte(value), 0o644); err != nil {
-			t.Fatal(err)
-		}
+		testfile.Write(t, filepath.Join(folder, "namespaces", name), value)
 	}
 	write("crashed", "1")
 	write("running", "1")
@@ -181,9 +180,7 @@ func TestTrouble(t *testing.T) {
 	} {
 		folder := useStandIn(t)
 		pods := `{"items": [{"metadata": {"name": "node-0"}, "spec": {"nodeName": "machine-1"}, "status": {` + c.status + `}}]}`
-		if err := os.WriteFile(filepath.Join(folder, "pods.json"), []byte(pods), 0o644); err != nil {
-			t.Fatal(err)
-		}
+		testfile.Write(t, filepath.Join(folder, "pods.json"), pods)
 		b := &Backend{Image: "registry.example/x"}
 		_, err := (&ground{backend: b, spec: spec(t, 4)}).awaitPods(t.Context(), 6, time.Now().Add(-placeLimit))
 		if !errors.Is(err, c.want) || !strings.Contains(err.Error(), c.text) {

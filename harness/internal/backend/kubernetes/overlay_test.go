@@ -22,9 +22,7 @@ func TestOverlay(t *testing.T) {
 	got := testfile.Read(t, filepath.Join(folder, "kustomization.yaml"))
 	kept := filepath.Join("testdata", "kustomization.yaml")
 	if os.Getenv("UPDATE") != "" {
-		if err := os.WriteFile(kept, got, 0o644); err != nil {
-			t.Fatal(err)
-		}
+		testfile.Write(t, kept, got)
 	}
 	want := testfile.Text(t, kept)
 	if string(got) != want {

@@ -1,10 +1,11 @@
 package usernode
 
 import (
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"gossiprpc/internal/testfile"
 )
 
 func TestInFolder(t *testing.T) {
@@ -17,9 +18,7 @@ func TestInFolder(t *testing.T) {
 		{"main.c", "", "", "want a file command, node.py or node.rb"},
 	} {
 		folder := t.TempDir()
-		if err := os.WriteFile(filepath.Join(folder, c.file), []byte(c.text), 0o644); err != nil {
-			t.Fatal(err)
-		}
+		testfile.Write(t, filepath.Join(folder, c.file), c.text)
 		got, err := InFolder(folder)
 		if c.wrong == "" && (err != nil || !strings.HasPrefix(got, c.want)) ||
 			c.wrong != "" && (err == nil || !strings.Contains(err.Error(), c.wrong)) {
@@ -53,9 +52,7 @@ func TestFindAFile(t *testing.T) {
 		{"node.c", ""},
 	} {
 		path := filepath.Join(folder, c[0])
-		if err := os.WriteFile(path, []byte(command), 0o644); err != nil {
-			t.Fatal(err)
-		}
+		testfile.Write(t, path, command)
 		if got, err := Find(path); (err != nil) != (c[1] == "") || err == nil && got != "cd "+Quote(folder)+" && "+c[1] {
 			t.Errorf("%s: %q, %v, want %q", c[0], got, err, c[1])
 		}

@@ -1,12 +1,12 @@
 package usernode
 
 import (
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"gossiprpc/gossipnode/catalog"
+	"gossiprpc/internal/testfile"
 )
 
 func parameters(t *testing.T, speed float64) catalog.Parameters {
@@ -107,9 +107,7 @@ func TestLastWords(t *testing.T) {
 		"\x1b]0;title\a\x1b[2Jred\x00":       "):\n    ]0;title[2Jred",
 		strings.Repeat("y\n", 1<<20) + "end": "):" + strings.Repeat("\n    y", lastLines-1) + "\n    end",
 	} {
-		if err := os.WriteFile(log, []byte("earlier\n"+output), 0o644); err != nil {
-			t.Fatal(err)
-		}
+		testfile.Write(t, log, "earlier\n"+output)
 		if got := LastWords(log, int64(len("earlier\n"))); !strings.HasSuffix(got, want) {
 			t.Errorf("%.40q: %q, want %q", output, got, want)
 		}

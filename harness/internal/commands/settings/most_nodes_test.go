@@ -1,7 +1,6 @@
 package settings
 
 import (
-	"os"
 	"testing"
 
 	"gossiprpc/harness/sim"
@@ -35,9 +34,6 @@ func TestMostNodes(t *testing.T) {
 // The programs in Compose's containers read their whole config files, so only the backend knows a field's effect.
 func TestNoFieldIsCalledUnusedOnCompose(t *testing.T) {
 	t.Chdir(t.TempDir())
-	if err := os.Mkdir("config_files", 0o700); err != nil {
-		t.Fatal(err)
-	}
 	testfile.Write(t, "config_files/config1.json", `{"detector":"phi","agree":true}`)
 	for backend, want := range map[string]int{"compose": 0, "docker": 2} {
 		v, err := Input{}.With("BACKEND", backend).Plan("demo")

@@ -197,10 +197,7 @@ const badTest = "package largest\n\nimport \"testing\"\n\nfunc TestBad(t *testin
 func tinyWith(t *testing.T, test string) Trial {
 	t.Helper()
 	trial := tiny()
-	trial.Root = t.TempDir()
-	if err := os.CopyFS(trial.Root, os.DirFS("testdata/tiny")); err != nil {
-		t.Fatal(err)
-	}
+	trial.Root = testfile.Copy(t, "testdata/tiny")
 	testfile.Write(t, trial.Root+"/largest/more_test.go", test)
 	return trial
 }

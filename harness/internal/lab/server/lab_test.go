@@ -90,10 +90,7 @@ func TestExportedPageHoldsTheWholeRun(t *testing.T) {
 
 // TestExportOfAnOlderRun exports a run that was recorded by an older version.
 func TestExportOfAnOlderRun(t *testing.T) {
-	folder := t.TempDir()
-	if err := os.CopyFS(folder, os.DirFS("../../replay/testdata/feff13d/single-rr-8")); err != nil {
-		t.Fatal(err)
-	}
+	folder := testfile.Copy(t, "../../replay/testdata/feff13d/single-rr-8")
 	path, err := Export(t.Context(), folder)
 	if err != nil {
 		t.Fatal(err)
