@@ -99,7 +99,7 @@ func foreignServer(
 		fmt.Fprint(w, xmlrpc.AnswerStart+"<value><array><data></data></array></value>"+xmlrpc.AnswerEnd)
 	}))
 	t.Cleanup(server.Close)
-	c := xmlrpctest.NewClient(t, xmlrpc.DefaultClientOptions())
+	c = xmlrpctest.NewClient(t, xmlrpc.DefaultClientOptions())
 	return c, server.Listener.Addr().String(), func() string {
 		mu.Lock()
 		defer mu.Unlock()

@@ -106,18 +106,7 @@ func serve(t *testing.T, m xmlrpc.Methods) (hostport string, c *xmlrpc.Client) {
 	t.Helper()
 	o := xmlrpc.DefaultServerOptions()
 	o.Logger = slog.New(slog.DiscardHandler)
-	s := xmlrpctest.NewServer(t, m, o)
-	l := xmlrpctest.Listen(t)
-	ctx, cancel := context.WithCancel(context.Background())
-	ended := make(chan error, 1)
-	go func() { ended <- s.Serve(ctx, l) }()
-	t.Cleanup(func() {
-		cancel()
-		if err := <-ended; err != nil {
-			t.Error(err)
-		}
-	})
-	return l.Addr().String(), xmlrpctest.NewClient(t, xmlrpc.DefaultClientOptions())
+	return xmlrpctest.Serve(t, m, o), xmlrpctest.NewClient(t, xmlrpc.DefaultClientOptions())
 }
 
 // answering returns a method that answers with the current value of v.

@@ -80,7 +80,7 @@ func TestManyPackedCallsAtOnce(t *testing.T) {
 		time.Sleep(time.Millisecond) //nolint:forbidigo // stands for work: nothing is waited for
 		return xmlrpc.NilValue(), nil
 	})
-	hostport := serve(t, m, o)
+	hostport := xmlrpctest.Serve(t, m, o)
 	ints := make([]xmlrpc.Value, 30_000) // 10 MB by the budget's estimate, so one call fits at a time
 	for i := range ints {
 		ints[i] = xmlrpc.IntValue(7)
@@ -133,7 +133,7 @@ func TestSlowBodies(t *testing.T) {
 	o := quiet()
 	o.Memory = xmlrpc.NewMemory(8 << 20)
 	o.ReadTimeout = 400 * time.Millisecond
-	hostport := serve(t, methods(), o)
+	hostport := xmlrpctest.Serve(t, methods(), o)
 	begin := string(xmlrpc.AppendCall(nil, "echo", xmlrpc.StringValue(strings.Repeat("x", 6000))))[:5000]
 	c := client(t, nil)
 	grown := peak(t, func() {
@@ -164,7 +164,7 @@ func TestSlowBodies(t *testing.T) {
 // TestASlowBodyBlocksNoOthers leaves calls of several sizes unfinished, and makes a call that does
 // not fit in the memory for small ones.
 func TestASlowBodyBlocksNoOthers(t *testing.T) {
-	hostport := serve(t, methods(), quiet())
+	hostport := xmlrpctest.Serve(t, methods(), quiet())
 	begun := string(padded([]byte("<methodCall><methodName>echo</methodName>"), 10_000))
 	for _, length := range []int{15 << 20, 2 << 20, 500 << 10, 20_000} {
 		open(t, hostport, header(length, "")+begun)
@@ -181,7 +181,7 @@ func TestASlowBodyBlocksNoOthers(t *testing.T) {
 func TestSlowHeaders(t *testing.T) {
 	o := quiet()
 	o.Connections = conns.For(20)
-	hostport := serve(t, methods(), o)
+	hostport := xmlrpctest.Serve(t, methods(), o)
 	for range 60 {
 		open(t, hostport, "POST /RPC2 HTTP/1.1\r\nHost: a\r\nX: ")
 	}

@@ -188,7 +188,7 @@ func TestGzipAnswers(t *testing.T) {
 }
 
 func TestOverTheSocket(t *testing.T) {
-	hostport := serve(t, methods(), quiet())
+	hostport := xmlrpctest.Serve(t, methods(), quiet())
 	body := string(xmlrpc.AppendCall(nil, "none"))
 	length := fmt.Sprintf("Content-Length: %d\r\n", len(body))
 	for _, c := range []struct{ name, request, first, want string }{
@@ -212,7 +212,7 @@ func TestOverTheSocket(t *testing.T) {
 func TestServerTimeouts(t *testing.T) {
 	o := quiet()
 	o.ReadTimeout, o.IdleTimeout = 50*time.Millisecond, 50*time.Millisecond
-	hostport := serve(t, methods(), o)
+	hostport := xmlrpctest.Serve(t, methods(), o)
 	body := string(xmlrpc.AppendCall(nil, "none"))
 	for name, request := range map[string]string{
 		"nothing":      "",
@@ -290,7 +290,7 @@ func TestServeTellsOfABrokenListener(t *testing.T) {
 
 func TestPythonCallsUs(t *testing.T) {
 	python := xmlrpctest.NewPythonReferee(t)
-	hostport := serve(t, methods(), quiet())
+	hostport := xmlrpctest.Serve(t, methods(), quiet())
 	url := "http://" + hostport
 	long := strings.Repeat("long ü ", 1000) // compressed in the answer
 	args := []xmlrpc.Value{

@@ -20,29 +20,6 @@ func quiet() xmlrpc.ServerOptions {
 	return o
 }
 
-// serve runs a server on loopback until the test ends, and returns its host:port. It fails the test
-// if Serve returns an error.
-func serve(t *testing.T, m xmlrpc.Methods, o xmlrpc.ServerOptions) string {
-	t.Helper()
-	s := xmlrpctest.NewServer(t, m, o)
-	l := xmlrpctest.Listen(t)
-	ctx, cancel := context.WithCancel(context.Background())
-	ended := make(chan error, 1)
-	go func() { ended <- s.Serve(ctx, l) }()
-	t.Cleanup(func() {
-		cancel()
-		select {
-		case err := <-ended:
-			if err != nil {
-				t.Errorf("Serve: %v", err)
-			}
-		case <-time.After(20 * time.Second):
-			t.Error("Serve did not end")
-		}
-	})
-	return l.Addr().String()
-}
-
 // client returns a client with the default options as modified by change. It is closed when the
 // test ends.
 func client(t *testing.T, change func(*xmlrpc.ClientOptions)) *xmlrpc.Client {

@@ -122,7 +122,7 @@ func TestSharedAnswersOverHTTP(t *testing.T) {
 	long := xmlrpc.ArrayValue(ints...)
 	method := xmlrpc.Func(func(context.Context, []xmlrpc.Value) (xmlrpc.Value, error) { return long, nil })
 	m := xmlrpc.Methods{"shared": xmlrpc.Share(method, nil), "plain": method}
-	hostport := serve(t, m, quiet())
+	hostport := xmlrpctest.Serve(t, m, quiet())
 	c := client(t, nil)
 	for name := range m {
 		v, err := c.Call(t.Context(), hostport, name)

@@ -13,13 +13,14 @@ import (
 	"time"
 
 	"gossiprpc/internal/xmlrpc"
+	"gossiprpc/internal/xmlrpc/xmlrpctest"
 )
 
 // TestDialWaitsForADescriptor checks calls while no file descriptor is free. A call succeeds when
 // one becomes free. Otherwise it fails only near its timeout, names the missing resource, and
 // retries at intervals.
 func TestDialWaitsForADescriptor(t *testing.T) {
-	hostport := serve(t, xmlrpc.Methods{
+	hostport := xmlrpctest.Serve(t, xmlrpc.Methods{
 		"m": xmlrpc.Func(func(context.Context, []xmlrpc.Value) (xmlrpc.Value, error) { return xmlrpc.NilValue(), nil }),
 	}, xmlrpc.DefaultServerOptions())
 	for _, lack := range []error{syscall.EMFILE, syscall.ENFILE, syscall.ENOBUFS, syscall.EADDRNOTAVAIL} {

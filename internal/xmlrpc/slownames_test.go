@@ -17,7 +17,7 @@ import (
 func TestSlowNames(t *testing.T) {
 	dns := xmlrpctest.NewDNS()
 	c := client(t, func(o *xmlrpc.ClientOptions) { o.Lookup = dns.Lookup })
-	_, port, err := net.SplitHostPort(serve(t, xmlrpc.Methods{
+	_, port, err := net.SplitHostPort(xmlrpctest.Serve(t, xmlrpc.Methods{
 		"m": xmlrpc.Func(func(context.Context, []xmlrpc.Value) (xmlrpc.Value, error) { return xmlrpc.NilValue(), nil }),
 	}, xmlrpc.DefaultServerOptions()))
 	if err != nil {

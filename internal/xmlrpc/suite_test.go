@@ -53,7 +53,7 @@ const noSystemMethods = "it calls methods named system..., which none of the pro
 // TestPythonsOwnServerTests runs Python's own server tests against this package's server.
 func TestPythonsOwnServerTests(t *testing.T) {
 	needs.Seconds(t)
-	cases := xmlrpctest.ServerSuite(t, serve(t, suiteMethods(), quiet()))
+	cases := xmlrpctest.ServerSuite(t, xmlrpctest.Serve(t, suiteMethods(), quiet()))
 	if len(cases) < 17 {
 		t.Errorf("%d cases only: %v", len(cases), cases)
 	}

@@ -157,7 +157,7 @@ func rubyBytes(v xmlrpc.Value) xmlrpc.Value {
 
 func TestValidator(t *testing.T) {
 	needs.Seconds(t)
-	hostport := serve(t, validatorMethods(), quiet())
+	hostport := xmlrpctest.Serve(t, validatorMethods(), quiet())
 	check := func(t *testing.T, call func(t *testing.T, c validatorCase) (xmlrpc.Value, error), as func(xmlrpc.Value) xmlrpc.Value) {
 		t.Helper()
 		for _, c := range validatorCases() {
@@ -196,7 +196,7 @@ func TestValidator(t *testing.T) {
 // TestRuby checks what the tests with Python do not cover: Ruby's own forms, nil and faults.
 func TestRuby(t *testing.T) {
 	needs.Seconds(t)
-	hostport := serve(t, methods(), quiet())
+	hostport := xmlrpctest.Serve(t, methods(), quiet())
 	ruby := xmlrpctest.NewRuby(t, hostport)
 	values := []xmlrpc.Value{
 		xmlrpc.NilValue(), xmlrpc.IntValue(-2147483648), xmlrpc.StringValue(""), xmlrpc.StringValue("<&>\"' ü \U0001F40D"),

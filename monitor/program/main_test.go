@@ -193,18 +193,7 @@ func (p provider) Call(context.Context, machine.Request) (machine.Answer, error)
 // startProvider runs a provider until the test ends, and returns its address.
 func startProvider(t *testing.T) string {
 	t.Helper()
-	server := xmlrpctest.NewServer(t, wire.ProviderMethods(provider{3}), xmlrpc.DefaultServerOptions())
-	l := xmlrpctest.Listen(t)
-	ctx, cancel := context.WithCancel(t.Context())
-	served := make(chan error, 1)
-	go func() { served <- server.Serve(ctx, l) }()
-	t.Cleanup(func() {
-		cancel()
-		if err := <-served; err != nil {
-			t.Errorf("provider: %v", err)
-		}
-	})
-	return l.Addr().String()
+	return xmlrpctest.Serve(t, wire.ProviderMethods(provider{3}), xmlrpc.DefaultServerOptions())
 }
 
 var threeNodes = []gossip.Address{"n1:5000", "n2:5000", "n3:5000"}

@@ -406,17 +406,9 @@ func TestCollect(t *testing.T) {
 // TestOverSockets has eight nodes call a real server at the same time.
 func TestOverSockets(t *testing.T) {
 	s := start(t, func(o *Options) { o.Timing = o.Timing.Scaled(20) })
-	server := xmlrpctest.NewServer(t, wire.MonitorMethods(s.Service), xmlrpc.DefaultServerOptions())
-	l := xmlrpctest.Listen(t)
-	ctx, cancel := context.WithCancel(t.Context())
-	served := make(chan error, 1)
-	go func() { served <- server.Serve(ctx, l) }()
-	defer func() {
-		cancel()
-		must(t, <-served)
-	}()
+	address := xmlrpctest.Serve(t, wire.MonitorMethods(s.Service), xmlrpc.DefaultServerOptions())
 	client := xmlrpctest.NewClient(t, xmlrpc.DefaultClientOptions())
-	m := wire.Monitor{Client: client, HostPort: l.Addr().String()}
+	m := wire.Monitor{Client: client, HostPort: address}
 
 	if got, err := m.SuspectMatrix(t.Context()); err != nil || len(got) > 1 {
 		t.Errorf("empty matrix: %v, %v", got, err)

@@ -1,8 +1,10 @@
 package xmlrpctest
 
 import (
+	"context"
 	"net"
 	"testing"
+	"time"
 
 	"gossiprpc/internal/xmlrpc"
 )
@@ -37,4 +39,27 @@ func Listen(tb testing.TB) net.Listener {
 	}
 	tb.Cleanup(func() { _ = l.Close() }) // a server may have closed it
 	return l
+}
+
+// Serve runs a server on loopback until the test ends, and returns its host:port. It fails the test
+// if the server returns an error.
+func Serve(tb testing.TB, m xmlrpc.Methods, o xmlrpc.ServerOptions) string {
+	tb.Helper()
+	s := NewServer(tb, m, o)
+	l := Listen(tb)
+	ctx, cancel := context.WithCancel(context.Background())
+	ended := make(chan error, 1)
+	go func() { ended <- s.Serve(ctx, l) }()
+	tb.Cleanup(func() {
+		cancel()
+		select {
+		case err := <-ended:
+			if err != nil {
+				tb.Errorf("Serve: %v", err)
+			}
+		case <-time.After(20 * time.Second):
+			tb.Error("Serve did not end")
+		}
+	})
+	return l.Addr().String()
 }
