@@ -91,7 +91,7 @@ func (p *setup) readCluster(args []string, dir string) error {
 			args[1])
 	}
 	o := &p.options
-	p.chosen, o.Agree, o.Speed = d, o.Agree || d.Agree, o.Speed*d.Speed
+	p.chosen, o.Agree, o.Speed = d, o.Agree || d.Judges == harness.MonitorAndNodes, o.Speed*d.Speed
 	spec := harness.ClusterSpec{
 		Parameters: d.Parameters, Nodes: n, Seed: o.Seed, Speed: o.Speed, Dir: dir, Unrecorded: o.Unrecorded,
 		Machines: p.machines, Key: o.Key, Joining: p.joinLimit(),

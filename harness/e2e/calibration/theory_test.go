@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"gossiprpc/harness"
 	"gossiprpc/harness/internal/detectors"
 	"gossiprpc/internal/needs"
 )
@@ -102,7 +103,7 @@ func (l lab) commandsAgree(t *testing.T) {
 			both += " --fail 45s" // otherwise it errs all the time
 		}
 		measure, compare := "measure single --protocol "+both, "compare "+both+" --conditions crash --calm 10s"
-		if d.Agree {
+		if d.Judges == harness.MonitorAndNodes {
 			measure += " --monitor off"
 		} else if d.Gossips() {
 			compare += " --agree off"

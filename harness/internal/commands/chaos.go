@@ -31,7 +31,7 @@ func PlaySeeds(ctx context.Context, out io.Writer, v settings.Values) error {
 // searchedDetector returns the detector to search for bugs in. A user's detector must first pass the checks of package
 // exam.
 func searchedDetector(ctx context.Context, out io.Writer, v settings.Values) (chaos.Detector, error) {
-	d := chaos.Detector{Judges: harness.JudgesOf(v.Choice.Agree, false), Suspicion: v.Choice.Detector}
+	d := chaos.Detector{Judges: harness.JudgesOf(v.Agree, false), Suspicion: v.Choice.Detector}
 	if v.Given("PROTOCOL") {
 		d.Protocol = v.Choice.Base()
 	}

@@ -29,7 +29,7 @@ var Cases = []string{"single", "simultaneous", "revive"}
 // PlayDemo runs the three test cases one after the other in one cluster.
 func PlayDemo(ctx context.Context, out io.Writer, v settings.Values) error {
 	name, plot := "demo", "Three cases in one cluster: one node dies, two die at once, one of them comes\nback.\n\n"
-	if v.Choice.Alone && v.Nodes < leastForThreeDeaths {
+	if v.Choice.Alone() && v.Nodes < leastForThreeDeaths {
 		name, plot = "revive", "One node dies, and comes back.\n\n"
 	}
 	if d := v.Choice; !d.Foreign() {

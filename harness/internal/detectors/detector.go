@@ -47,13 +47,15 @@ type Detector struct {
 	Source string                 // the command, or the name of the other system with its parameters; "" for Ours
 	Folder *contestant.Contestant // if Runs is Folder
 
-	Alone bool // there is no monitor, so the nodes judge
-	Agree bool // the nodes of a gossip protocol judge, even beside a monitor
+	Judges harness.Judges
 }
+
+// Alone reports whether there is no monitor, so that the nodes judge.
+func (d Detector) Alone() bool { return d.Judges == harness.NodesAlone }
 
 // Cluster returns the parameters and the judges of a cluster that runs the detector.
 func (d Detector) Cluster() harness.ClusterSpec {
-	return harness.ClusterSpec{Parameters: d.Parameters, Judges: harness.JudgesOf(d.Agree, d.Alone)}
+	return harness.ClusterSpec{Parameters: d.Parameters, Judges: d.Judges}
 }
 
 // Foreign reports whether the nodes are those of another system.
@@ -107,15 +109,16 @@ func (d Detector) Label() string { return filepath.Base(d.Base()) }
 
 // Validate returns an error if the nodes cannot follow the rules.
 func (d Detector) Validate() error {
+	agree := d.Judges == harness.MonitorAndNodes
 	switch {
-	case d.Foreign() && (d.Agree || d.Freshness == protocol.Emission || d.Detector.Rule == detector.Phi):
+	case d.Foreign() && (agree || d.Freshness == protocol.Emission || d.Detector.Rule == detector.Phi):
 		return fmt.Errorf("members of %s reach verdicts of their own, so emission, phi and agree do not apply",
 			d.Label())
 	case d.Runs == Command && !d.Gossips():
 		return fmt.Errorf("nodes of your own cannot run it, want one of %s", list(protocol.Names()))
 	}
 	d.Voting = catalog.Voting{} // only a cluster has the final intervals and the judge that it must suit
-	return cmp.Or(d.CheckAgree(d.Agree), d.Parameters.Validate())
+	return cmp.Or(d.CheckAgree(agree), d.Parameters.Validate())
 }
 
 // IgnoresGossip reports whether a cluster has no use for a gossip interval. alone is true if it has no monitor.

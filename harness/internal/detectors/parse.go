@@ -12,6 +12,7 @@ import (
 	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/detector"
 	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness"
 	"gossiprpc/harness/internal/backend/contestant"
 )
 
@@ -70,7 +71,8 @@ func Parse(name string) (Detector, error) {
 		base, rules = head, nil
 	}
 	spec, ours := catalog.ByName(base)
-	d := Detector{Parameters: catalog.DefaultParameters(spec), Speed: 1, Alone: catalog.StyleOf(spec) == catalog.Library}
+	d := Detector{Parameters: catalog.DefaultParameters(spec), Speed: 1}
+	d.Judges = harness.JudgesOf(false, catalog.StyleOf(spec) == catalog.Library)
 	switch {
 	case ours:
 	case base == MemberlistName:
@@ -85,7 +87,7 @@ func Parse(name string) (Detector, error) {
 		case "emission":
 			d.Freshness = protocol.Emission
 		case "agree":
-			d.Agree = true
+			d.Judges = harness.MonitorAndNodes
 		case detector.Phi:
 			d.Detector = detector.Settings{Rule: detector.Phi, Threshold: detector.DefaultThreshold}
 		default:
@@ -115,7 +117,7 @@ func (d *Detector) set(part string) (err error) {
 		}
 	case d.Foreign():
 		return fmt.Errorf("%s has no parameter but speed", d.Base())
-	case IsVoting(name) && d.Votes(d.Agree):
+	case IsVoting(name) && d.Cluster().NodesVote():
 		if err := SetVoting(&d.Voting, name, value, time.ParseDuration); err != nil {
 			return fmt.Errorf("%s: %w", name, err)
 		}
@@ -159,7 +161,9 @@ func ParseNode(node string, with Detector) (Detector, error) {
 // foreign returns the detector of another system.
 func foreign(runs Program, source string) Detector {
 	swim, _ := catalog.ByName("swim")
-	return Detector{Parameters: catalog.DefaultParameters(swim), Speed: 1, Runs: runs, Source: source, Alone: true}
+	return Detector{
+		Parameters: catalog.DefaultParameters(swim), Speed: 1, Runs: runs, Source: source, Judges: harness.NodesAlone,
+	}
 }
 
 func isFolder(name string) bool {

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"gossiprpc/harness"
 	"gossiprpc/internal/testfile"
 )
 
@@ -22,8 +23,8 @@ func folder(t *testing.T, name string) {
 
 func summary(d Detector) string {
 	runs := [...]string{Ours: "ours", Command: "command", Memberlist: "memberlist", Folder: "folder"}[d.Runs]
-	return fmt.Sprintf("%s %s, %v %v, alone %t, agree %t, speed %g", runs, d.Label(), d.Freshness, d.Detector, d.Alone,
-		d.Agree, d.Speed)
+	return fmt.Sprintf("%s %s, %v %v, alone %t, agree %t, speed %g", runs, d.Label(), d.Freshness, d.Detector, d.Alone(),
+		d.Judges == harness.MonitorAndNodes, d.Speed)
 }
 
 func TestParse(t *testing.T) {

@@ -8,7 +8,7 @@ import (
 
 func TestMonitorKeyAndHosts(t *testing.T) {
 	v, err := From([]string{"MONITOR=off", "--key=new", "HOSTS=lab1, me@lab2\r\nlab3,"}).Plan("scenario:pause")
-	if err != nil || !v.Choice.Alone || v.Key != "new" || !slices.Equal(v.Hosts, []string{"lab1", "me@lab2", "lab3"}) {
+	if err != nil || !v.Choice.Alone() || v.Key != "new" || !slices.Equal(v.Hosts, []string{"lab1", "me@lab2", "lab3"}) {
 		t.Errorf("%+v, %v", v, err)
 	}
 	for given, want := range map[string]string{

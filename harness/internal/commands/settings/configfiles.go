@@ -145,7 +145,7 @@ func (v Values) disobeys(e changedConfigField) string {
 	case !slices.Contains([]string{"", "local", "docker"}, v.Backend):
 		return "only BACKEND=local or docker uses it"
 	case ofNode && (v.Choice.Runs != detectors.Ours || v.isForPython(e.file)),
-		!ofNode && (v.Choice.Alone || v.cluster != nil && v.cluster.Alone()):
+		!ofNode && (v.Choice.Alone() || v.cluster != nil && v.cluster.Alone()):
 		return "no process of this cluster reads that file"
 	}
 	return ""

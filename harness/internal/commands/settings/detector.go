@@ -11,6 +11,7 @@ import (
 	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/detector"
 	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness"
 	"gossiprpc/harness/internal/backend/contestant"
 	"gossiprpc/harness/internal/backend/usernode"
 	"gossiprpc/harness/internal/detectors"
@@ -32,13 +33,22 @@ func (v Values) Foreign() bool { return v.Choice.Foreign() }
 
 // Use sets Choice to d, and updates the fields that duplicate parts of it.
 func (v *Values) Use(d detectors.Detector) {
-	v.Choice, v.Node, v.Agree, v.Freshness = d, d.Source, d.Agree, d.Freshness
+	v.Choice, v.Node, v.Freshness = d, d.Source, d.Freshness
+}
+
+// judge resolves AGREE and the absence of a monitor into the judges of Choice.
+func (v *Values) judge(alone bool) { v.Choice.Judges = harness.JudgesOf(v.Agree, alone) }
+
+// validate is like [detectors.Detector.Validate], but also refuses AGREE for nodes that cannot vote and have no monitor.
+func (v Values) validate(d detectors.Detector) error {
+	d.Judges = harness.JudgesOf(v.Agree, false)
+	return d.Validate()
 }
 
 // chooseDetector combines PROTOCOL with NODE, FRESHNESS, DETECTOR, AGREE and MONITOR into Choice.
 func (in *allFields) chooseDetector() error {
 	if in.target.Detectors == targets.ByArguments {
-		in.Choice = detectors.Detector{Agree: in.Agree, Alone: in.Given("MONITOR") && !in.Monitor}
+		in.Choice = detectors.Detector{Judges: harness.JudgesOf(in.Agree, in.Given("MONITOR") && !in.Monitor)}
 		in.Choice.Protocol, _ = catalog.ByName(in.Name)
 		in.Choice.Timing = in.TimingOf(protocol.Spec{})
 		return nil
@@ -59,11 +69,11 @@ func (in *allFields) chooseDetector() error {
 		return err
 	}
 	_, _, named := in.scripted() // if the script names the detector, the run validates it
-	if d.Validate() != nil && !named && !in.Given("PROTOCOL") && d.Detector.Rule == detector.Phi {
+	if in.validate(d) != nil && !named && !in.Given("PROTOCOL") && d.Detector.Rule == detector.Phi {
 		d.Protocol, _ = catalog.ByName("brr")
 		in.GaveWay = "the default protocol " + in.Name + " does not support phi, so this run uses brr"
 	}
-	if err := d.Validate(); err != nil && (!named || d.Runs != detectors.Ours) {
+	if err := in.validate(d); err != nil && (!named || d.Runs != detectors.Ours) {
 		return in.Errorf("PROTOCOL", "%w"+in.rulesTyped(), err)
 	}
 	if d.Runs == detectors.Folder { // see [Values.Unused]
@@ -139,7 +149,7 @@ func (in *allFields) withRules(d detectors.Detector) (_ detectors.Detector, err 
 		{"FRESHNESS", named.Freshness == protocol.Emission, in.Freshness == protocol.Emission},
 		{"DETECTOR", named.Detector.Rule == detector.Phi, rule.Rule == detector.Phi},
 		{"PHI_THRESHOLD", ownThreshold, d.Detector == named.Detector},
-		{"AGREE", named.Agree, in.Agree},
+		{"AGREE", named.Judges == harness.MonitorAndNodes, in.Agree},
 		{"STALL", named.Stall != 0, d.Stall == named.Stall},
 		{"OUTAGE", named.Outage != 0, d.Outage == named.Outage},
 		{"QUORUM", named.Quorum != 0, in.Quorum == named.Quorum},
@@ -156,14 +166,14 @@ func (in *allFields) withRules(d detectors.Detector) (_ detectors.Detector, err 
 			return d, in.Errorf(part.setting, "%s contradicts it; set only one of them", in.Typed("PROTOCOL"))
 		}
 	}
-	d.Freshness, d.Agree = max(d.Freshness, in.Freshness), d.Agree || in.Agree
+	d.Freshness, in.Agree = max(d.Freshness, in.Freshness), in.Agree || d.Judges == harness.MonitorAndNodes
 	if d.Detector.Rule == detector.Phi {
 		in.Threshold = d.Detector.Threshold
 	}
-	if in.Given("MONITOR") && in.Monitor && d.Alone {
+	if in.Given("MONITOR") && in.Monitor && d.Alone() {
 		return d, in.Errorf("PROTOCOL", "members of %s have no monitor, want MONITOR=off", d.Label())
 	}
-	d.Alone = d.Alone || in.Given("MONITOR") && !in.Monitor
+	d.Judges = harness.JudgesOf(in.Agree, d.Alone() || in.Given("MONITOR") && !in.Monitor)
 	return d, nil
 }
 
@@ -208,9 +218,9 @@ const MostAlone = 128
 // checkNodes returns an error if the nodes do not go with the other settings.
 func (v Values) checkNodes() error {
 	switch d := v.Choice; {
-	case d.Alone && d.Runs == detectors.Command:
+	case d.Alone() && d.Runs == detectors.Command:
 		return v.Errorf("NODE", "your nodes need a monitor, want MONITOR=on")
-	case d.Alone && d.Gossips() && v.Given("AGREE") && !d.Agree:
+	case d.Alone() && d.Gossips() && v.Given("AGREE") && !v.Agree:
 		return v.Errorf("AGREE",
 			"nodes without a monitor always agree by vote; leave out AGREE, or set MONITOR=on")
 	case d.Runs != detectors.Ours && v.Key != "":
@@ -221,7 +231,7 @@ func (v Values) checkNodes() error {
 
 // checkSize returns an error if the backend cannot ask so many nodes for their verdicts.
 func (v Values) checkSize() error {
-	if !v.Choice.Alone || v.Foreign() || v.Nodes <= MostAlone || v.Backend == "sim" {
+	if !v.Choice.Alone() || v.Foreign() || v.Nodes <= MostAlone || v.Backend == "sim" {
 		return nil
 	}
 	instead := "BACKEND=sim"

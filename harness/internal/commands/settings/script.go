@@ -21,7 +21,7 @@ import (
 func (v Values) Options() scenario.Options {
 	o, d, named := scenario.DefaultOptions(), v.Choice, withoutRules(v.Choice)
 	o.Protocol, o.Chosen, o.Nodes, o.Speed, o.Timing = d.Base(), &named, v.Nodes, v.Speed, v.intervals()
-	o.Freshness, o.Detector, o.Agree, o.Alone = d.Freshness, d.Detector, d.Agree, d.Alone
+	o.Freshness, o.Detector, o.Agree, o.Alone = d.Freshness, d.Detector, v.Agree, d.Alone()
 	o.Voting = d.Voting
 	o.Seed, o.Begin, o.Power, o.Key = v.Seed, scenario.Begin(v.Begin), v.Power(), v.Key
 	o.Variables, o.OwnVerdicts = v.script.variables, !v.Given("MONITOR") && !v.watched()
@@ -41,7 +41,7 @@ func (v Values) watched() bool {
 
 // withoutRules returns the detector that [detectors.Detector.Base] names.
 func withoutRules(d detectors.Detector) detectors.Detector {
-	d.Parameters, d.Speed, d.Agree, d.Alone = catalog.DefaultParameters(d.Protocol), 1, false, d.Foreign()
+	d.Parameters, d.Speed, d.Judges = catalog.DefaultParameters(d.Protocol), 1, harness.JudgesOf(false, d.Foreign())
 	return d
 }
 
@@ -106,7 +106,7 @@ func (in *allFields) followScript() {
 	if !sure {
 		o := in.Options()
 		if in.script.text == nil && strings.HasPrefix(in.target.name, targets.Scenarios) {
-			in.Choice.Alone = in.Choice.Alone || o.OwnVerdicts && in.Choice.Protocol.Decides()
+			in.judge(in.Choice.Alone() || o.OwnVerdicts && in.Choice.Protocol.Decides())
 		}
 		return
 	}
@@ -121,7 +121,7 @@ func (in *allFields) followScript() {
 	if nodes, _, _ := in.scripted(); nodes > 0 {
 		in.Nodes = cluster.Nodes
 	}
-	in.Choice.Alone = cluster.Alone()
+	in.judge(cluster.Alone())
 }
 
 // impose overrides the script's cluster with the settings that the user has given.
@@ -178,7 +178,7 @@ func (v Values) Replaced(d detectors.Detector, s harness.ClusterSpec) Reasons {
 		"GOSSIP":    s.Timing.Gossip != t.Gossip && !detectors.IgnoresGossip(s.Protocol, s.Alone()),
 		"FAIL":      s.Timing.Fail != t.Fail, "FRESHNESS": s.Freshness != v.Freshness, "AGREE": s.Agree() && !v.Agree,
 		"DETECTOR": s.Detector.Rule != v.Choice.Detector.Rule, "PHI_THRESHOLD": s.Detector.Threshold != v.Threshold,
-		"MONITOR": s.Alone() != v.Choice.Alone, "SEED": s.Seed != v.Seed, "KEY": s.Key != v.Key,
+		"MONITOR": s.Alone() != v.Choice.Alone(), "SEED": s.Seed != v.Seed, "KEY": s.Key != v.Key,
 	} {
 		r.Add(differs, name, ownValue)
 	}

@@ -117,10 +117,10 @@ func (v Values) Unused() Reasons {
 	r.Add(d.Runs != detectors.Command && v.PythonNodes == "", "MIX",
 		"it applies only to nodes of your own and to Python nodes; see NODE and PYTHON_NODES")
 	r.Add(d.Runs != detectors.Command && d.Runs != detectors.Folder, "NODE_IMAGE", "these nodes need no image of their own")
-	r.Add(d.Runs == detectors.Command && v.Mix == "all" && d.Agree, "AGREE", "only built-in nodes vote; try MIX=half")
+	r.Add(d.Runs == detectors.Command && v.Mix == "all" && v.Agree, "AGREE", "only built-in nodes vote; try MIX=half")
 	r.Add(d.Freshness == protocol.Emission && !d.Relays(), "FRESHNESS",
 		d.Base()+" resets no timeout for relayed heartbeats")
-	r.Add(v.ignoresGossip() && detectors.RefusesGossip(d.Parameters, d.Alone, speed), "GOSSIP",
+	r.Add(v.ignoresGossip() && detectors.RefusesGossip(d.Parameters, d.Alone(), speed), "GOSSIP",
 		"swim has no gossip rounds; set its pace with HEARTBEAT")
 	r.Add(d.Runs == detectors.Memberlist, "GOSSIP FAIL", "memberlist takes all its intervals from HEARTBEAT")
 	r.Add(d.Runs == detectors.Folder, "SPEED PROFILE HEARTBEAT GOSSIP FAIL",
@@ -134,14 +134,15 @@ func (v Values) ignoresGossip() bool {
 	if v.cluster != nil {
 		s = v.cluster.Protocol
 	}
-	return detectors.IgnoresGossip(s, v.Choice.Alone) && !v.Foreign() && !v.script.CountsInRounds(v.script.variables)
+	return detectors.IgnoresGossip(s, v.Choice.Alone()) && !v.Foreign() && !v.script.CountsInRounds(v.script.variables)
 }
 
 // dropUnused takes settings without effect out of the values, so that no heading names them.
 func (v *Values) dropUnused() {
 	unused := v.Unused()
 	for name, drop := range map[string]func(){
-		"FRESHNESS": func() { v.Choice.Freshness = protocol.Arrival }, "AGREE": func() { v.Choice.Agree = false },
+		"FRESHNESS":  func() { v.Choice.Freshness = protocol.Arrival },
+		"AGREE":      func() { v.Agree = false },
 		"NODE_IMAGE": func() { v.NodeImage = "" },
 	} {
 		if unused[name] != "" && v.target.hasFlag(name) && (v.script.text == nil || v.cluster != nil) {
@@ -149,6 +150,7 @@ func (v *Values) dropUnused() {
 			drop()
 		}
 	}
+	v.judge(v.Choice.Alone())
 	if v.ignoresGossip() { // the simulator would still spread the starts of the nodes over it
 		v.Intervals.Gossip, v.configured.Gossip = 0, 0
 		v.Choice.Timing = v.TimingOf(v.Choice.Protocol)

@@ -95,7 +95,7 @@ func (q requirements) compromise(p prediction) string {
 // String names the candidate without its intervals.
 func (c Candidate) String() string {
 	text := c.Protocol.Name + " with a monitor"
-	if c.Alone {
+	if c.alone() {
 		text = c.Protocol.Name + " without a monitor (the nodes decide by themselves)"
 	}
 	if c.Detector.Rule != "" {
@@ -256,7 +256,7 @@ func (q requirements) behind(p, best prediction) string {
 		return figures + ", which leaves too little time for a rare slow detection"
 	case p.bytes > 1.1*best.bytes:
 		return fmt.Sprintf("%s, which is %.1f times the traffic", figures, p.bytes/best.bytes)
-	case p.Detector.Rule != "" && p.Alone:
+	case p.Detector.Rule != "" && p.alone():
 		return figures + ", but the Go library does not have phi"
 	case p.Detector.Rule != "":
 		return figures + ", but phi is one more thing to set"

@@ -15,11 +15,14 @@ import (
 // Candidate is a way to run the cluster.
 type Candidate struct {
 	catalog.Parameters
-	Alone bool // no monitor: the nodes decide by themselves
+	Judges harness.Judges
 }
 
+// alone reports whether there is no monitor, so that the nodes decide by themselves.
+func (c Candidate) alone() bool { return c.Judges == harness.NodesAlone }
+
 func (c Candidate) cluster() harness.ClusterSpec {
-	return harness.ClusterSpec{Parameters: c.Parameters, Judges: harness.JudgesOf(false, c.Alone)}
+	return harness.ClusterSpec{Parameters: c.Parameters, Judges: c.Judges}
 }
 
 // phiThreshold is lower than the default. Nodes then suspect others sooner, and a verdict needs many of them.
@@ -32,7 +35,7 @@ func kinds(nodes int, alone bool) []Candidate {
 	protocols := protocol.All()
 	slices.Reverse(protocols[:4]) // the original's, of which brr is the last
 	for _, p := range protocols {
-		c := Candidate{Parameters: catalog.DefaultParameters(p), Alone: alone}
+		c := Candidate{Parameters: catalog.DefaultParameters(p), Judges: harness.JudgesOf(false, alone)}
 		all = append(all, c)
 		c.Freshness = protocol.Emission
 		// Without hearsay the rule of freshness makes no difference. Nodes that decide by themselves always
@@ -56,7 +59,7 @@ func (c Candidate) estimate(nodes int) time.Duration {
 	if catalog.StyleOf(c.Protocol) == catalog.Library {
 		return 3 * c.Timing.Fail
 	}
-	if c.Alone {
+	if c.alone() {
 		return c.AgreementBound(nodes)
 	}
 	spread := c.NewsSpread(nodes)
@@ -73,7 +76,7 @@ func (c Candidate) rounds() []float64 {
 	if catalog.StyleOf(c.Protocol) == catalog.Library {
 		return []float64{10} // as in its defaults
 	}
-	if c.Alone {
+	if c.alone() {
 		return []float64{20. / 3}
 	}
 	return []float64{10. / 3, 20. / 3}

@@ -25,7 +25,7 @@ func TestASlowLoserGetsAnotherTry(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if best := c.tested[0]; len(c.tested) != 2 || !best.Alone || best.Timing.Fail >= 12*time.Second || best.slowest() > c.Within {
+	if best := c.tested[0]; len(c.tested) != 2 || !best.alone() || best.Timing.Fail >= 12*time.Second || best.slowest() > c.Within {
 		t.Errorf("%v; want the library first, and fast enough", c.tested)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/door/textbook"
 	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness"
 	"gossiprpc/harness/internal/commands/settings"
 	"gossiprpc/harness/internal/trial"
 )
@@ -21,7 +22,8 @@ func (q requirements) defaults() (all []Candidate) {
 			if !ok || !alone && spec.Decides() {
 				continue
 			}
-			if c := q.withStall(Candidate{catalog.DefaultParameters(spec), alone}); q.bearsPause(c) {
+			c := q.withStall(Candidate{catalog.DefaultParameters(spec), harness.JudgesOf(false, alone)})
+			if q.bearsPause(c) {
 				all = append(all, c)
 			}
 		}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"gossiprpc/gossipnode/catalog"
+	"gossiprpc/harness"
 	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/internal/needs"
 )
@@ -22,7 +23,8 @@ func TestSomethingFitsIfDefaultsDo(t *testing.T) {
 				Nodes: 4, Delay: time.Duration(delay) * time.Millisecond,
 				alone: []bool{spec.Decides()}, seed: 1,
 			}
-			usual, err := q.test(t.Context(), screen, Candidate{catalog.DefaultParameters(spec), q.alone[0]}, never)
+			judges := harness.JudgesOf(false, q.alone[0])
+			usual, err := q.test(t.Context(), screen, Candidate{catalog.DefaultParameters(spec), judges}, never)
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -85,7 +85,7 @@ func (q requirements) hardLoss() float64 { return min(max(2*q.Loss, 0.1), harnes
 // long returns the long runs of a candidate.
 func (q requirements) long(c Candidate, loss float64) *trial.Series {
 	budget := 4 * time.Second // of processor time
-	if c.Alone {
+	if c.alone() {
 		budget *= 5 // or hardly any time could be simulated
 	}
 	if loss > q.Loss {

@@ -54,7 +54,7 @@ func predict(
 }
 
 func summary(s *trial.Series) prediction {
-	p := prediction{Candidate: Candidate{s.Parameters, s.Alone()}, missed: int(s.Sum(history.Missed))}
+	p := prediction{Candidate: Candidate{s.Parameters, s.Judges}, missed: int(s.Sum(history.Missed))}
 	p.bytes, p.wrong = s.Mean(history.Wire).Mean, s.Mean(history.ObserversWrong).Mean/100
 	p.alarms, p.watched = falseVerdicts(s.Histories)
 	for _, h := range s.Histories {

@@ -33,7 +33,7 @@ func (q requirements) aboutRacks(c Candidate) string {
 	left, quorum := q.Nodes-q.rackSize(), q.Nodes/2+1
 	text := fmt.Sprintf("If a rack loses power, %d of the %d nodes are left. ", left, q.Nodes)
 	switch {
-	case !c.Alone:
+	case !c.alone():
 		return text + "The monitor must not be in that rack. Only nodes that vote have a Quorum.\n"
 	case !c.cluster().NodesVote():
 		return text + "Only nodes that vote have a Quorum, and these do not.\n"

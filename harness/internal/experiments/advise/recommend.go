@@ -9,6 +9,7 @@ import (
 
 	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/detector"
+	"gossiprpc/harness"
 	"gossiprpc/harness/internal/commands/settings"
 	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/harness/internal/trial"
@@ -39,7 +40,7 @@ func (q requirements) scouts(alone bool) (series []*trial.Series) {
 	candidates := kinds(q.Nodes, alone)[:4]
 	if alone { // fewer, because they take longer to simulate
 		library, _ := catalog.ByName(settings.Library)
-		candidates = []Candidate{candidates[0], {Parameters: catalog.DefaultParameters(library), Alone: true}}
+		candidates = []Candidate{candidates[0], {catalog.DefaultParameters(library), harness.NodesAlone}}
 	}
 	for _, c := range candidates {
 		for _, rounds := range c.rounds() {

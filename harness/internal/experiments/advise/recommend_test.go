@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"gossiprpc/gossipnode/catalog"
+	"gossiprpc/harness"
 	"gossiprpc/harness/internal/commands/settings"
 	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/harness/internal/trial"
@@ -158,7 +159,7 @@ func TestStall(t *testing.T) {
 		"swim": "suspicion, 5s,", "swim+2002": "suspicion, 5s,",
 	} {
 		spec, _ := catalog.ByName(name)
-		p := prediction{Candidate: Candidate{catalog.DefaultParameters(spec), true}, alarms: 1, hard: &prediction{}}
+		p := prediction{Candidate: Candidate{catalog.DefaultParameters(spec), harness.NodesAlone}, alarms: 1, hard: &prediction{}}
 		p.Timing.Fail = 4 * time.Second
 		if text := (requirements{}).sureness(p); !strings.Contains(text, want) {
 			t.Errorf("%s: no %q in\n%s", name, want, text)
@@ -169,7 +170,7 @@ func TestStall(t *testing.T) {
 // TestStallOfSwimGrowsWithTheCluster checks that SWIM's shortest suspicion is multiplied by log10 n above ten nodes.
 func TestStallOfSwimGrowsWithTheCluster(t *testing.T) {
 	spec, _ := catalog.ByName("swim")
-	p := prediction{Candidate: Candidate{catalog.DefaultParameters(spec), true}, alarms: 1, hard: &prediction{}}
+	p := prediction{Candidate: Candidate{catalog.DefaultParameters(spec), harness.NodesAlone}, alarms: 1, hard: &prediction{}}
 	for nodes, want := range map[int]string{4: "5s", 10: "5s", 32: "7.525s", 100: "10s"} {
 		q := requirements{Nodes: nodes}
 		if text := q.sureness(p); !strings.Contains(text, "shortest suspicion, "+want+",") {

@@ -55,7 +55,7 @@ func read(out io.Writer, v settings.Values) (requirements, error) {
 	}
 	q := requirements{
 		Conditions: Conditions{v.Nodes, v.Loss, v.Delay, v.Pause, v.Racks}, Wishes: Wishes{v.Within, v.FalseAlarms, v.Bytes},
-		alone: []bool{v.Choice.Alone}, power: v.Power(), effort: v.Effort, seed: v.Seed,
+		alone: []bool{v.Choice.Alone()}, power: v.Power(), effort: v.Effort, seed: v.Seed,
 	}
 	if !v.Given("MONITOR") && v.Nodes <= mostAlone {
 		q.alone = []bool{false, true}
@@ -63,7 +63,7 @@ func read(out io.Writer, v settings.Values) (requirements, error) {
 	switch {
 	case v.Nodes > mostNodes:
 		return q, tooMany(v.Nodes)
-	case v.Choice.Alone && v.Nodes > mostAlone:
+	case v.Choice.Alone() && v.Nodes > mostAlone:
 		return q, settings.Wrongf("%d nodes: without a monitor advise takes %d at most, because larger clusters take too long to simulate",
 			v.Nodes, mostAlone)
 	case v.Racks > v.Nodes:

@@ -35,7 +35,7 @@ func (c Candidate) ClusterLine(nodes int) string {
 	if c.Detector.Rule != "" {
 		line += " detector=" + strings.ReplaceAll(c.Detector.String(), " ", ":")
 	}
-	if c.Alone {
+	if c.alone() {
 		return line + " monitor=off"
 	}
 	return line + " monitor=on"
@@ -61,7 +61,7 @@ func (q requirements) script(p prediction) string {
 	add(p.alarms > 0 || p.paused > 0, "allow dead others")
 	add(true, "await settled")
 	add(q.Loss > 0, "[loss] loss %g", q.Loss)
-	add(q.Loss > 0 && !p.Alone, "[sim] network servers lose %g", q.Loss)
+	add(q.Loss > 0 && !p.alone(), "[sim] network servers lose %g", q.Loss)
 	add(true, "calm 3*fail\n%s $LAST\nawait dead $LAST within %s", death, within)
 	revive := func(applies bool, nodes string) {
 		add(applies, "sleep random\nrestart %s\nawait alive %[1]s within %s\nsleep bound\nsleep random", nodes, patience)

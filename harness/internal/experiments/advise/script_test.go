@@ -79,7 +79,7 @@ func candidateNamed(t *testing.T, name string) Candidate {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return Candidate{d.Parameters, d.Agree || !d.Gossips()}
+	return Candidate{d.Parameters, harness.JudgesOf(false, d.Cluster().Agree() || !d.Gossips())}
 }
 
 func TestTheScriptRunsTheCandidate(t *testing.T) {
@@ -88,7 +88,7 @@ func TestTheScriptRunsTheCandidate(t *testing.T) {
 		p := prediction{Candidate: candidateNamed(t, name), found: []time.Duration{time.Second}}
 		o := runScript(t, q.script(p))
 		ran, want := o.Protocol+strings.TrimSuffix(o.Rules, "+agree"), strings.TrimSuffix(name, "+agree")
-		if o.Verdict != harness.Pass || ran != want || (o.Judge == "nodes") != p.Alone {
+		if o.Verdict != harness.Pass || ran != want || (o.Judge == "nodes") != p.alone() {
 			t.Errorf("%s: %s ran, judged by the %s: %s %q", name, ran, o.Judge, o.Verdict, o.Reasons)
 		}
 	}
@@ -149,7 +149,7 @@ func TestALongerStallLengthensTheScriptsDetectionTime(t *testing.T) {
 	q, previous := requirements{Nodes: 6, Within: 20 * time.Second, Racks: 3, Pause: time.Second}, time.Duration(0)
 	for _, stall := range []time.Duration{6 * time.Second, 12 * time.Second} {
 		var p prediction
-		p.Parameters, p.Alone = catalog.DefaultParameters(spec), true
+		p.Parameters, p.Judges = catalog.DefaultParameters(spec), harness.NodesAlone
 		p.Outage, p.Stall = 3*time.Second, stall
 		o := simtest.Options(t, 1)
 		o.Nodes, o.Unrecorded = q.Nodes, true

@@ -26,7 +26,7 @@ func (c Candidate) Processes() string {
 	}
 	b.WriteString("To try it with two nodes on this machine, run each line in a terminal of its own.\n" +
 		"For several machines, replace 127.0.0.1 with their addresses:\n\n")
-	if c.Alone {
+	if c.alone() {
 		agree := "--agree "
 		if c.Protocol.Decides() {
 			agree = ""

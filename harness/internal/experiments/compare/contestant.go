@@ -57,7 +57,7 @@ func Choose(names []string) (all []Contestant, _ error) {
 			return nil, settings.Wrongf("%s is named twice", name)
 		}
 		d.Voting = d.Voting.Scaled(d.Speed)
-		cluster := harness.ClusterSpec{Parameters: d.Parameters, Judges: harness.JudgesOf(false, d.Agree || !d.Gossips())}
+		cluster := harness.ClusterSpec{Parameters: d.Parameters, Judges: harness.JudgesOf(false, d.Cluster().Agree() || !d.Gossips())}
 		all = append(all, Contestant{
 			Name: name, ClusterSpec: cluster, OwnTiming: d.OwnTiming(), Foreign: d.Foreign(), chosen: d, speed: d.Speed,
 		})

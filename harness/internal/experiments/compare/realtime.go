@@ -47,6 +47,7 @@ func (c comparison) realBackends(ctx context.Context, out io.Writer) ([]harness.
 	var all []harness.Backend
 	for _, of := range c.contestants {
 		v.Use(of.chosen)
+		v.Agree = of.chosen.Judges == harness.MonitorAndNodes
 		b, err := commands.BackendOf(ctx, out, v)
 		if err != nil {
 			return nil, err
