@@ -51,7 +51,7 @@ func TestCapturedCalls(t *testing.T) {
 			t.Fatal(err)
 		}
 		gotMethod, got, err := python.Load(t, ours)
-		if diff := same(xmlrpctest.Sorted(xmlrpc.ArrayValue(want...)), xmlrpctest.Sorted(xmlrpc.ArrayValue(got...))); err != nil || gotMethod != wantMethod || diff != "" {
+		if diff := sameInAnyOrder(want, got); err != nil || gotMethod != wantMethod || diff != "" {
 			t.Errorf("%s: %s, %v%s", name, gotMethod, err, diff)
 		}
 	}
@@ -182,13 +182,13 @@ func TestPythonCallsNode(t *testing.T) {
 			t.Fatal(name, v, err)
 		}
 		again := parsed(plain, machine.Message{From: r.from, Message: r.message})
-		if err != nil || same(xmlrpctest.Sorted(xmlrpc.ArrayValue(args...)), xmlrpctest.Sorted(xmlrpc.ArrayValue(again...))) != "" {
-			t.Errorf(
-				"%s: %v%s",
-				name,
-				err,
-				same(xmlrpctest.Sorted(xmlrpc.ArrayValue(args...)), xmlrpctest.Sorted(xmlrpc.ArrayValue(again...))),
-			)
+		if diff := sameInAnyOrder(args, again); err != nil || diff != "" {
+			t.Errorf("%s: %v%s", name, err, diff)
 		}
 	}
+}
+
+// sameInAnyOrder is like same for two lists of arguments, and ignores the order of members in structs.
+func sameInAnyOrder(a, b []xmlrpc.Value) string {
+	return same(xmlrpctest.Sorted(xmlrpc.ArrayValue(a...)), xmlrpctest.Sorted(xmlrpc.ArrayValue(b...)))
 }
