@@ -7,6 +7,8 @@ import (
 
 	"gossiprpc/gossipnode/agreement"
 	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness"
+	"gossiprpc/harness/internal/simtest"
 	"gossiprpc/harness/sim"
 	"gossiprpc/internal/needs"
 )
@@ -22,11 +24,8 @@ type deciding struct {
 func decidingCluster(t *testing.T, spec protocol.Spec, nodes int, seed uint64) *deciding {
 	t.Helper()
 	c := sim.DefaultConfig(spec)
-	c.Nodes, c.Joined, c.Lean, c.Agree, c.Seed = nodes, true, true, true, seed
-	w, err := sim.New(c)
-	if err != nil {
-		t.Fatal(err)
-	}
+	c.Nodes, c.Joined, c.Lean, c.Judges, c.Seed = nodes, true, true, harness.MonitorAndNodes, seed
+	w := simtest.World(t, c)
 	d := &deciding{w, t, map[string]time.Duration{}, map[string]bool{}}
 	w.Observe(sim.Hooks{Step: func(s sim.Step) {
 		for _, effect := range s.Effects {

@@ -20,8 +20,10 @@ import (
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/machine"
 	"gossiprpc/internal/needs"
+	"gossiprpc/internal/testfile"
 	"gossiprpc/internal/wire"
 	"gossiprpc/internal/xmlrpc"
+	"gossiprpc/internal/xmlrpc/xmlrpctest"
 )
 
 // lab is a folder with a CA and certificates that it issued.
@@ -72,12 +74,7 @@ func client(t *testing.T, g *Gate, from string) *xmlrpc.Client {
 		}
 		return d.DialContext(ctx, network, net.JoinHostPort("127.0.0.1", port))
 	}
-	c, err := xmlrpc.NewClient(g.Client(options))
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(c.Close)
-	return c
+	return xmlrpctest.NewClient(t, g.Client(options))
 }
 
 // named returns the address of s with host in place of its IP address.
@@ -312,13 +309,8 @@ func TestCertificatesWithAByteOrderMark(t *testing.T) {
 	l := newLab(t, []string{"node1", "node1"})
 	s := l.settings("node1", "node1")
 	for _, file := range []string{s.Cert, s.Key, s.CA} {
-		text, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if err := os.WriteFile(file, append([]byte("\ufeff"), text...), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		text := testfile.Read(t, file)
+		testfile.Write(t, file, append([]byte("\ufeff"), text...))
 	}
 	if _, err := New(s, slog.New(slog.DiscardHandler)); err != nil {
 		t.Error(err)

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"log/slog"
-	"net"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -14,7 +13,9 @@ import (
 	"go.uber.org/goleak"
 
 	"gossiprpc/internal/metrics"
+	"gossiprpc/internal/testhttp"
 	"gossiprpc/internal/xmlrpc"
+	"gossiprpc/internal/xmlrpc/xmlrpctest"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -104,17 +105,11 @@ func TestCallsAreMeasured(t *testing.T) {
 }
 
 func TestServingEnds(t *testing.T) {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
+	l := xmlrpctest.Listen(t)
 	ctx, cancel := context.WithCancel(t.Context())
 	served := make(chan error, 1)
 	go func() { served <- sampled(nil).Serve(ctx, l, slog.New(slog.DiscardHandler)) }()
-	request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, "http://"+l.Addr().String()+"/healthz", http.NoBody)
-	if err != nil {
-		t.Fatal(err)
-	}
+	request := testhttp.Request(t, t.Context(), http.MethodGet, "http://"+l.Addr().String()+"/healthz", http.NoBody)
 	client := &http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
 	answer, err := client.Do(request)
 	if err != nil || answer.StatusCode != http.StatusOK {

@@ -2,26 +2,21 @@ package wire
 
 import (
 	"errors"
-	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/machine"
+	"gossiprpc/internal/testfile"
 	"gossiprpc/internal/xmlrpc"
 	"gossiprpc/internal/xmlrpc/xmlrpctest"
 )
 
 func capture(t *testing.T, name string) []byte {
 	t.Helper()
-	b, err := os.ReadFile(filepath.Join("testdata", name))
-	if err != nil {
-		t.Fatal(err)
-	}
-	return b
+	return testfile.Read(t, filepath.Join("testdata", name))
 }
 
 func captured(t *testing.T, call string) (method string, args []xmlrpc.Value) {
@@ -31,20 +26,6 @@ func captured(t *testing.T, call string) (method string, args []xmlrpc.Value) {
 		t.Fatal(call, err)
 	}
 	return method, args
-}
-
-// sorted returns v with sorted struct members, because a Python dict is compared without its order.
-func sorted(v xmlrpc.Value) xmlrpc.Value {
-	v.Items = slices.Clone(v.Items)
-	for i := range v.Items {
-		v.Items[i] = sorted(v.Items[i])
-	}
-	v.Members = slices.Clone(v.Members)
-	for i := range v.Members {
-		v.Members[i].Value = sorted(v.Members[i].Value)
-	}
-	slices.SortFunc(v.Members, func(a, b xmlrpc.Member) int { return strings.Compare(a.Name, b.Name) })
-	return v
 }
 
 // TestCapturedCalls checks that Python reads a captured call and our copy of it alike.
@@ -70,7 +51,7 @@ func TestCapturedCalls(t *testing.T) {
 			t.Fatal(err)
 		}
 		gotMethod, got, err := python.Load(t, ours)
-		if diff := same(sorted(xmlrpc.ArrayValue(want...)), sorted(xmlrpc.ArrayValue(got...))); err != nil || gotMethod != wantMethod || diff != "" {
+		if diff := sameInAnyOrder(want, got); err != nil || gotMethod != wantMethod || diff != "" {
 			t.Errorf("%s: %s, %v%s", name, gotMethod, err, diff)
 		}
 	}
@@ -178,7 +159,7 @@ func TestSendToPython(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if diff := same(sorted(xmlrpc.ArrayValue(args...)), sorted(got)); diff != "" {
+		if diff := same(xmlrpctest.Sorted(xmlrpc.ArrayValue(args...)), xmlrpctest.Sorted(got)); diff != "" {
 			t.Errorf("%s: %s", name, diff)
 		}
 	}
@@ -201,13 +182,13 @@ func TestPythonCallsNode(t *testing.T) {
 			t.Fatal(name, v, err)
 		}
 		again := parsed(plain, machine.Message{From: r.from, Message: r.message})
-		if err != nil || same(sorted(xmlrpc.ArrayValue(args...)), sorted(xmlrpc.ArrayValue(again...))) != "" {
-			t.Errorf(
-				"%s: %v%s",
-				name,
-				err,
-				same(sorted(xmlrpc.ArrayValue(args...)), sorted(xmlrpc.ArrayValue(again...))),
-			)
+		if diff := sameInAnyOrder(args, again); err != nil || diff != "" {
+			t.Errorf("%s: %v%s", name, err, diff)
 		}
 	}
+}
+
+// sameInAnyOrder is like same for two lists of arguments, and ignores the order of members in structs.
+func sameInAnyOrder(a, b []xmlrpc.Value) string {
+	return same(xmlrpctest.Sorted(xmlrpc.ArrayValue(a...)), xmlrpctest.Sorted(xmlrpc.ArrayValue(b...)))
 }

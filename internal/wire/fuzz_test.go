@@ -6,11 +6,12 @@ import (
 	"maps"
 	"net/http"
 	"net/http/httptest"
-	"os"
 	"path/filepath"
 	"testing"
 
+	"gossiprpc/internal/testfile"
 	"gossiprpc/internal/xmlrpc"
+	"gossiprpc/internal/xmlrpc/xmlrpctest"
 )
 
 // FuzzServer posts arbitrary documents. It checks that the status is one that the server sends on purpose,
@@ -21,10 +22,7 @@ func FuzzServer(f *testing.F) {
 		f.Fatal("no captures: ", err)
 	}
 	for _, file := range files {
-		document, err := os.ReadFile(file)
-		if err != nil {
-			f.Fatal(err)
-		}
+		document := testfile.Read(f, file)
 		f.Add(document, false)
 		f.Add(document[:len(document)/2], false)
 	}
@@ -36,10 +34,7 @@ func FuzzServer(f *testing.F) {
 	for _, more := range []xmlrpc.Methods{NodeMethods(r), ProviderMethods(r)} {
 		maps.Copy(methods, more)
 	}
-	server, err := xmlrpc.NewServer(methods, xmlrpc.DefaultServerOptions())
-	if err != nil {
-		f.Fatal(err)
-	}
+	server := xmlrpctest.NewServer(f, methods, xmlrpc.DefaultServerOptions())
 	f.Fuzz(func(t *testing.T, document []byte, packed bool) {
 		r.told = nil
 		request := httptest.NewRequest(http.MethodPost, "/RPC2", bytes.NewReader(document))

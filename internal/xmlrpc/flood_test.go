@@ -17,6 +17,7 @@ import (
 
 	"gossiprpc/internal/conns"
 	"gossiprpc/internal/xmlrpc"
+	"gossiprpc/internal/xmlrpc/xmlrpctest"
 )
 
 // peak runs f and returns the maximum growth of the heap in bytes. It samples the heap, so it can
@@ -79,7 +80,7 @@ func TestManyPackedCallsAtOnce(t *testing.T) {
 		time.Sleep(time.Millisecond) //nolint:forbidigo // stands for work: nothing is waited for
 		return xmlrpc.NilValue(), nil
 	})
-	hostport := serve(t, m, o)
+	hostport := xmlrpctest.Serve(t, m, o)
 	ints := make([]xmlrpc.Value, 30_000) // 10 MB by the budget's estimate, so one call fits at a time
 	for i := range ints {
 		ints[i] = xmlrpc.IntValue(7)
@@ -132,7 +133,7 @@ func TestSlowBodies(t *testing.T) {
 	o := quiet()
 	o.Memory = xmlrpc.NewMemory(8 << 20)
 	o.ReadTimeout = 400 * time.Millisecond
-	hostport := serve(t, methods(), o)
+	hostport := xmlrpctest.Serve(t, methods(), o)
 	begin := string(xmlrpc.AppendCall(nil, "echo", xmlrpc.StringValue(strings.Repeat("x", 6000))))[:5000]
 	c := client(t, nil)
 	grown := peak(t, func() {
@@ -163,7 +164,7 @@ func TestSlowBodies(t *testing.T) {
 // TestASlowBodyBlocksNoOthers leaves calls of several sizes unfinished, and makes a call that does
 // not fit in the memory for small ones.
 func TestASlowBodyBlocksNoOthers(t *testing.T) {
-	hostport := serve(t, methods(), quiet())
+	hostport := xmlrpctest.Serve(t, methods(), quiet())
 	begun := string(padded([]byte("<methodCall><methodName>echo</methodName>"), 10_000))
 	for _, length := range []int{15 << 20, 2 << 20, 500 << 10, 20_000} {
 		open(t, hostport, header(length, "")+begun)
@@ -180,7 +181,7 @@ func TestASlowBodyBlocksNoOthers(t *testing.T) {
 func TestSlowHeaders(t *testing.T) {
 	o := quiet()
 	o.Connections = conns.For(20)
-	hostport := serve(t, methods(), o)
+	hostport := xmlrpctest.Serve(t, methods(), o)
 	for range 60 {
 		open(t, hostport, "POST /RPC2 HTTP/1.1\r\nHost: a\r\nX: ")
 	}
@@ -205,10 +206,7 @@ func TestTextsAreNotEchoed(t *testing.T) {
 	m["long fault"] = xmlrpc.Func(func(context.Context, []xmlrpc.Value) (xmlrpc.Value, error) {
 		return xmlrpc.Value{}, &xmlrpc.Fault{Code: 7, Text: strings.Repeat(">", 1<<20)}
 	})
-	s, err := xmlrpc.NewServer(m, quiet())
-	if err != nil {
-		t.Fatal(err)
-	}
+	s := xmlrpctest.NewServer(t, m, quiet())
 	name := strings.Repeat(">", 1<<20)
 	for what, body := range map[string][]byte{
 		"method":         xmlrpc.AppendCall(nil, name),
@@ -272,7 +270,7 @@ func TestAnswersThatAreBombs(t *testing.T) {
 // answering starts an HTTP server with the handler h.
 func answering(t *testing.T, h http.HandlerFunc) string {
 	t.Helper()
-	l := listen(t)
+	l := xmlrpctest.Listen(t)
 	server := &http.Server{Handler: h, ReadHeaderTimeout: time.Minute}
 	done := make(chan struct{})
 	go func() { defer close(done); _ = server.Serve(l) }()

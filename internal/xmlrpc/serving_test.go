@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"gossiprpc/internal/xmlrpc"
+	"gossiprpc/internal/xmlrpc/xmlrpctest"
 )
 
 // quiet returns the default options without a log.
@@ -17,41 +18,6 @@ func quiet() xmlrpc.ServerOptions {
 	o := xmlrpc.DefaultServerOptions()
 	o.Logger = slog.New(slog.DiscardHandler)
 	return o
-}
-
-// serve runs a server on loopback until the test ends, and returns its host:port. It fails the test
-// if Serve returns an error.
-func serve(t *testing.T, m xmlrpc.Methods, o xmlrpc.ServerOptions) string {
-	t.Helper()
-	s, err := xmlrpc.NewServer(m, o)
-	if err != nil {
-		t.Fatal(err)
-	}
-	l := listen(t)
-	ctx, cancel := context.WithCancel(context.Background())
-	ended := make(chan error, 1)
-	go func() { ended <- s.Serve(ctx, l) }()
-	t.Cleanup(func() {
-		cancel()
-		select {
-		case err := <-ended:
-			if err != nil {
-				t.Errorf("Serve: %v", err)
-			}
-		case <-time.After(20 * time.Second):
-			t.Error("Serve did not end")
-		}
-	})
-	return l.Addr().String()
-}
-
-func listen(t *testing.T) net.Listener {
-	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	return l
 }
 
 // client returns a client with the default options as modified by change. It is closed when the
@@ -62,12 +28,7 @@ func client(t *testing.T, change func(*xmlrpc.ClientOptions)) *xmlrpc.Client {
 	if change != nil {
 		change(&o)
 	}
-	c, err := xmlrpc.NewClient(o)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(c.Close)
-	return c
+	return xmlrpctest.NewClient(t, o)
 }
 
 // methods returns the methods that most tests call.

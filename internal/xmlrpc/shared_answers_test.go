@@ -9,6 +9,7 @@ import (
 	"testing/synctest"
 
 	"gossiprpc/internal/xmlrpc"
+	"gossiprpc/internal/xmlrpc/xmlrpctest"
 )
 
 // slow answers with the number of its calls. It waits for let before each answer.
@@ -121,7 +122,7 @@ func TestSharedAnswersOverHTTP(t *testing.T) {
 	long := xmlrpc.ArrayValue(ints...)
 	method := xmlrpc.Func(func(context.Context, []xmlrpc.Value) (xmlrpc.Value, error) { return long, nil })
 	m := xmlrpc.Methods{"shared": xmlrpc.Share(method, nil), "plain": method}
-	hostport := serve(t, m, quiet())
+	hostport := xmlrpctest.Serve(t, m, quiet())
 	c := client(t, nil)
 	for name := range m {
 		v, err := c.Call(t.Context(), hostport, name)
@@ -129,10 +130,7 @@ func TestSharedAnswersOverHTTP(t *testing.T) {
 			t.Errorf("%s: %v, %d items", name, err, len(v.Items))
 		}
 	}
-	s, err := xmlrpc.NewServer(m, quiet())
-	if err != nil {
-		t.Fatal(err)
-	}
+	s := xmlrpctest.NewServer(t, m, quiet())
 	plain := post(t, s, xmlrpc.AppendCall(nil, "shared"), nil)
 	if text := readAll(t, plain.Body); text != answerText(long) || plain.Header.Get("Content-Encoding") != "" {
 		t.Errorf("unpacked: %.100q", text)

@@ -4,18 +4,18 @@ import (
 	"bufio"
 	"context"
 	"log/slog"
-	"net"
 	"net/http"
 	"net/http/httptest"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 	"time"
 
 	"gossiprpc/internal/gossip"
+	"gossiprpc/internal/testfile"
 	"gossiprpc/internal/wire"
 	"gossiprpc/internal/xmlrpc"
+	"gossiprpc/internal/xmlrpc/xmlrpctest"
 	"gossiprpc/monitor/dashboard"
 )
 
@@ -63,9 +63,7 @@ func TestResultList(t *testing.T) {
 	wide := strings.Join(strings.Split(first+"\r\n", ""), "\x00")
 	// An editor has saved the first result, and the monitor has appended the others.
 	for _, saved := range []string{first, "\ufeff" + first, "\xff\xfe" + wide + "\x00", "\xfe\xff\x00" + wide} {
-		if err := os.WriteFile(records, []byte(saved+"\n{\"case\":2}\n{\"ca"), 0o644); err != nil {
-			t.Fatal(err)
-		}
+		testfile.Write(t, records, saved+"\n{\"case\":2}\n{\"ca")
 		_, _, body = get(t, page.URL+"/api/v1/results")
 		holds(t, body, `{"results":[{"case":1},{"case":2}],"text":""}`)
 	}
@@ -73,14 +71,8 @@ func TestResultList(t *testing.T) {
 
 // The stream of a polled monitor goes on while the monitor is away, and reports that it is away.
 func TestEventsOfAPolledMonitor(t *testing.T) {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	server, err := xmlrpc.NewServer(wire.MonitorMethods(two), xmlrpc.DefaultServerOptions())
-	if err != nil {
-		t.Fatal(err)
-	}
+	l := xmlrpctest.Listen(t)
+	server := xmlrpctest.NewServer(t, wire.MonitorMethods(two), xmlrpc.DefaultServerOptions())
 	monitor := httptest.NewServer(server)
 	d := dashboard.New(dashboard.Options{
 		Monitor: wire.Monitor{Client: newClient(t), HostPort: strings.TrimPrefix(monitor.URL, "http://")},

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"io"
 	"log/slog"
-	"net"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -16,8 +15,10 @@ import (
 
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/needs"
+	"gossiprpc/internal/testhttp"
 	"gossiprpc/internal/wire"
 	"gossiprpc/internal/xmlrpc"
+	"gossiprpc/internal/xmlrpc/xmlrpctest"
 	"gossiprpc/monitor/dashboard"
 )
 
@@ -69,10 +70,7 @@ func open(t *testing.T, h wire.MonitorHandler) *httptest.Server {
 // monitorOf serves a monitor and returns its address.
 func monitorOf(t *testing.T, h wire.MonitorHandler) string {
 	t.Helper()
-	server, err := xmlrpc.NewServer(wire.MonitorMethods(h), xmlrpc.DefaultServerOptions())
-	if err != nil {
-		t.Fatal(err)
-	}
+	server := xmlrpctest.NewServer(t, wire.MonitorMethods(h), xmlrpc.DefaultServerOptions())
 	monitor := httptest.NewServer(server)
 	t.Cleanup(monitor.Close)
 	return strings.TrimPrefix(monitor.URL, "http://")
@@ -80,12 +78,7 @@ func monitorOf(t *testing.T, h wire.MonitorHandler) string {
 
 func newClient(t *testing.T) *xmlrpc.Client {
 	t.Helper()
-	client, err := xmlrpc.NewClient(xmlrpc.DefaultClientOptions())
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(client.Close)
-	return client
+	return xmlrpctest.NewClient(t, xmlrpc.DefaultClientOptions())
 }
 
 func openAt(t *testing.T, monitor string) *httptest.Server {
@@ -100,20 +93,8 @@ func openAt(t *testing.T, monitor string) *httptest.Server {
 
 func get(t *testing.T, url string) (status int, kind, body string) {
 	t.Helper()
-	request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, url, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	answer, err := http.DefaultClient.Do(request)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer func() { _ = answer.Body.Close() }()
-	text, err := io.ReadAll(answer.Body)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return answer.StatusCode, answer.Header.Get("Content-Type"), string(text)
+	answer := testhttp.Get(t, url)
+	return answer.StatusCode, answer.Header.Get("Content-Type"), testhttp.Body(t, answer)
 }
 
 var two = original{
@@ -236,30 +217,16 @@ func TestNothingElseIsServed(t *testing.T) {
 	if status, _, _ := get(t, page.URL+"/nowhere"); status != http.StatusNotFound {
 		t.Errorf("/nowhere: %d, want 404", status)
 	}
-	request, err := http.NewRequestWithContext(t.Context(), http.MethodPost, page.URL+"/status", http.NoBody)
-	if err != nil {
-		t.Fatal(err)
-	}
-	answer, err := http.DefaultClient.Do(request)
-	if err != nil {
-		t.Fatal(err)
-	}
-	_ = answer.Body.Close()
+	request := testhttp.Request(t, t.Context(), http.MethodPost, page.URL+"/status", http.NoBody)
+	answer := testhttp.Do(t, request)
 	if answer.StatusCode != http.StatusMethodNotAllowed {
 		t.Errorf("POST /status: %d, want 405", answer.StatusCode)
 	}
 }
 
 func TestServeEndsWithItsContext(t *testing.T) {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	client, err := xmlrpc.NewClient(xmlrpc.DefaultClientOptions())
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer client.Close()
+	l := xmlrpctest.Listen(t)
+	client := xmlrpctest.NewClient(t, xmlrpc.DefaultClientOptions())
 	ctx, cancel := context.WithCancel(t.Context())
 	served := make(chan error, 1)
 	d := dashboard.New(dashboard.Options{
@@ -294,15 +261,9 @@ func TestAForeignNameReadsNothing(t *testing.T) {
 			"host":   func(r *http.Request) { r.Host = "rebound.example" },
 			"origin": func(r *http.Request) { r.Header.Set("Origin", "http://rebound.example") },
 		} {
-			request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, page.URL+path, nil)
-			if err != nil {
-				t.Fatal(err)
-			}
+			request := testhttp.Request(t, t.Context(), http.MethodGet, page.URL+path, nil)
 			change(request)
-			answer, err := http.DefaultClient.Do(request)
-			if err != nil {
-				t.Fatal(err)
-			}
+			answer := testhttp.Do(t, request)
 			text, err := io.ReadAll(answer.Body)
 			_ = answer.Body.Close()
 			if err != nil || answer.StatusCode < 400 || strings.Contains(string(text), "node1") {

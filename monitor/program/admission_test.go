@@ -5,12 +5,13 @@ import (
 	"io"
 	"net"
 	"net/http"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"gossiprpc/internal/needs"
+	"gossiprpc/internal/testfile"
+	"gossiprpc/internal/testhttp"
 )
 
 // get requests url from a local address on loopback.
@@ -19,20 +20,13 @@ func get(t *testing.T, from, url string) (string, error) {
 	d := &net.Dialer{LocalAddr: &net.TCPAddr{IP: net.ParseIP(from)}}
 	transport := &http.Transport{DialContext: d.DialContext}
 	defer transport.CloseIdleConnections()
-	r, err := http.NewRequestWithContext(t.Context(), http.MethodGet, url, http.NoBody)
-	if err != nil {
-		t.Fatal(err)
-	}
+	r := testhttp.Request(t, t.Context(), http.MethodGet, url, http.NoBody)
 	response, err := transport.RoundTrip(r)
 	if err != nil {
 		return "", err
 	}
 	defer response.Body.Close()
-	text, err := io.ReadAll(response.Body)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return string(text), nil
+	return testhttp.Body(t, response), nil
 }
 
 // TestOnlyAllowedNetworksReachMonitorAndPage checks that --allow applies to the monitor and
@@ -45,9 +39,7 @@ func TestOnlyAllowedNetworksReachMonitorAndPage(t *testing.T) {
 	if text, err := get(t, "127.0.0.2", "http://"+web+"/fault_vector"); err != nil || text != "[]" {
 		t.Errorf("the page says %q, %v", text, err)
 	}
-	if err := os.WriteFile(filepath.Join(p.folder, "results.txt"), []byte("<1>\n2\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, filepath.Join(p.folder, "results.txt"), "<1>\n2\n")
 	if text, err := get(t, "127.0.0.2", "http://"+web+"/results"); err != nil || text != "&lt;1&gt;<br>2<br>" {
 		t.Errorf("the page says %q of the results, %v", text, err)
 	}

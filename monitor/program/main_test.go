@@ -21,6 +21,7 @@ import (
 	"gossiprpc/internal/needs"
 	"gossiprpc/internal/wire"
 	"gossiprpc/internal/xmlrpc"
+	"gossiprpc/internal/xmlrpc/xmlrpctest"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -192,24 +193,7 @@ func (p provider) Call(context.Context, machine.Request) (machine.Answer, error)
 // startProvider runs a provider until the test ends, and returns its address.
 func startProvider(t *testing.T) string {
 	t.Helper()
-	server, err := xmlrpc.NewServer(wire.ProviderMethods(provider{3}), xmlrpc.DefaultServerOptions())
-	if err != nil {
-		t.Fatal(err)
-	}
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	ctx, cancel := context.WithCancel(t.Context())
-	served := make(chan error, 1)
-	go func() { served <- server.Serve(ctx, l) }()
-	t.Cleanup(func() {
-		cancel()
-		if err := <-served; err != nil {
-			t.Errorf("provider: %v", err)
-		}
-	})
-	return l.Addr().String()
+	return xmlrpctest.Serve(t, wire.ProviderMethods(provider{3}), xmlrpc.DefaultServerOptions())
 }
 
 var threeNodes = []gossip.Address{"n1:5000", "n2:5000", "n3:5000"}
@@ -335,11 +319,7 @@ func TestWrongUse(t *testing.T) {
 }
 
 func TestPortTaken(t *testing.T) {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer func() { _ = l.Close() }()
+	l := xmlrpctest.Listen(t)
 	var stderr strings.Builder
 	port := strconv.Itoa(l.Addr().(*net.TCPAddr).Port)
 	code := run(

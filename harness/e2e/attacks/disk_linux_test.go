@@ -15,6 +15,7 @@ import (
 
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/needs"
+	"gossiprpc/internal/testfile"
 	"gossiprpc/internal/wire"
 	"gossiprpc/internal/xmlrpc"
 )
@@ -45,7 +46,7 @@ func TestDiskIsAway(t *testing.T) {
 			p := start(t, "", "monitor", "--results", results, "--heartbeat", "100ms", "--gossip", "300ms", "--fail", "1s")
 			mend := c.fault(t, dir)
 			playOneDeath(t, p)
-			await(t, "the menu says that the result is not written", func() bool {
+			until(t, "the menu says that the result is not written", func() bool {
 				said, err := os.ReadFile(p.stdout)
 				return err == nil && bytes.Contains(said, []byte(c.says))
 			})
@@ -53,7 +54,7 @@ func TestDiskIsAway(t *testing.T) {
 				t.Fatalf("while nothing can be written the file has %q, %v", block, err)
 			}
 			mend()
-			await(t, "the result is written", func() bool {
+			until(t, "the result is written", func() bool {
 				said, err := os.ReadFile(p.stdout)
 				return err == nil && bytes.Contains(said, []byte("results.jsonl: all results are written")) &&
 					bytes.Contains(said, []byte("results.txt: all results are written"))
@@ -82,9 +83,7 @@ func inMemory(t *testing.T, dir string) {
 func onDisk(t *testing.T, dir string) {
 	t.Helper()
 	image := filepath.Join(t.TempDir(), "disk")
-	if err := os.WriteFile(image, make([]byte, 4<<20), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, image, make([]byte, 4<<20))
 	run(t, "mkfs.ext4", "-q", image)
 	run(t, "mount", "-o", "loop", image, dir)
 	unmountAfter(t, dir)
@@ -145,21 +144,6 @@ func run(t *testing.T, name string, args ...string) {
 	// The test's context cannot be used here, because it has ended when cleanups run.
 	if out, err := exec.Command(name, args...).CombinedOutput(); err != nil {
 		t.Fatalf("%s %v: %v: %s", name, args, err, out)
-	}
-}
-
-// await waits until a condition holds.
-func await(t *testing.T, what string, holds func() bool) {
-	t.Helper()
-	look := time.NewTicker(20 * time.Millisecond)
-	defer look.Stop()
-	limit := time.After(patience)
-	for !holds() {
-		select {
-		case <-look.C:
-		case <-limit:
-			t.Fatalf("in vain: %s", what)
-		}
 	}
 }
 

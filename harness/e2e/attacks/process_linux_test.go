@@ -21,7 +21,10 @@ import (
 
 	"gossiprpc/harness/internal/backend/local"
 	"gossiprpc/internal/needs"
+	"gossiprpc/internal/testfile"
+	"gossiprpc/internal/testhttp"
 	"gossiprpc/internal/xmlrpc"
+	"gossiprpc/internal/xmlrpc/xmlrpctest"
 )
 
 // patience is how long a condition may take on a slow machine.
@@ -121,11 +124,8 @@ func start(t *testing.T, shell, program string, args ...string) process {
 // peak returns the peak memory of the process in bytes, as counted by the kernel.
 func (p process) peak(t *testing.T) int64 {
 	t.Helper()
-	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", p.pid))
-	if err != nil {
-		t.Fatal(err)
-	}
-	for line := range strings.Lines(string(text)) {
+	text := testfile.Text(t, fmt.Sprintf("/proc/%d/status", p.pid))
+	for line := range strings.Lines(text) {
 		if words := strings.Fields(line); len(words) == 3 && words[0] == "VmHWM:" {
 			kb, err := strconv.ParseInt(words[1], 10, 64)
 			if err != nil {
@@ -155,21 +155,14 @@ func (p process) ask(t *testing.T, method string, args ...xmlrpc.Value) (xmlrpc.
 	t.Helper()
 	o := xmlrpc.DefaultClientOptions()
 	o.Timeout = patience
-	c, err := xmlrpc.NewClient(o)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer c.Close()
+	c := xmlrpctest.NewClient(t, o)
 	return c.Call(t.Context(), p.address, method, args...)
 }
 
 // post sends a document and returns the answer's status and text.
 func (p process) post(t *testing.T, document []byte, headers ...string) (int, string) {
 	t.Helper()
-	r, err := http.NewRequestWithContext(t.Context(), http.MethodPost, "http://"+p.address+"/RPC2", bytes.NewReader(document))
-	if err != nil {
-		t.Fatal(err)
-	}
+	r := testhttp.Request(t, t.Context(), http.MethodPost, "http://"+p.address+"/RPC2", bytes.NewReader(document))
 	r.Header.Set("Content-Type", "text/xml")
 	for i := 0; i < len(headers); i += 2 {
 		r.Header.Set(headers[i], headers[i+1])

@@ -19,9 +19,11 @@ import (
 
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/replay"
+	"gossiprpc/harness/internal/simtest"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/sim"
 	"gossiprpc/internal/machine"
+	"gossiprpc/internal/testfile"
 	"gossiprpc/internal/viewer"
 	"gossiprpc/internal/wire"
 	"gossiprpc/monitor/core"
@@ -61,9 +63,7 @@ func tapScript(t *testing.T, seed int, script string) *tapped {
 			run.world.At(run.began+firstPoll, run.poll)
 		}
 	}
-	outcome, err := scenario.Run(t.Context(), o, "test.txt", []byte(script))
-	must(t, err)
-	run.folder = outcome.Folder
+	run.folder = simtest.Run(t, o, "test.txt", script).Folder
 	return run
 }
 
@@ -142,8 +142,7 @@ func joinedLate(events []timed, n int) (late []timed) {
 // without returns a copy of the run's folder that lacks some files, and the story that is made from the rest.
 func (run *tapped) without(t *testing.T, patterns ...string) (folder, story string) {
 	t.Helper()
-	folder = t.TempDir()
-	must(t, os.CopyFS(folder, os.DirFS(run.folder)))
+	folder = testfile.Copy(t, run.folder)
 	for _, pattern := range patterns {
 		paths, err := filepath.Glob(filepath.Join(folder, pattern))
 		must(t, err)

@@ -6,7 +6,6 @@ import (
 	"context"
 	"net"
 	"net/http"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
@@ -18,7 +17,10 @@ import (
 
 	"gossiprpc/harness/internal/backend/local"
 	"gossiprpc/internal/needs"
+	"gossiprpc/internal/testfile"
+	"gossiprpc/internal/testhttp"
 	"gossiprpc/internal/xmlrpc"
+	"gossiprpc/internal/xmlrpc/xmlrpctest"
 )
 
 // patience is a timeout that allows for a busy machine.
@@ -134,10 +136,7 @@ func TestRoutesAndMethods(t *testing.T) {
 		at[name] = needs.Address(t)
 	}
 	start(t, program(folder, "provider"), []string{at["provider"]}, "--port", port(at["provider"]), "--version", "scrr")
-	results := filepath.Join(t.TempDir(), "results.txt")
-	if err := os.WriteFile(results, []byte("\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	results := testfile.Temp(t, "results.txt", "\n")
 	start(t, program(folder, "monitor"), []string{at["monitor"], at["web"], at["metrics"]}, "--port", port(at["monitor"]),
 		"--provider", at["provider"], "--web", at["web"], "--metrics", at["metrics"], "--results", results)
 	start(t, program(folder, "gossipnode"), []string{at["gossipnode"]}, "--port", port(at["gossipnode"]),
@@ -150,25 +149,15 @@ func TestRoutesAndMethods(t *testing.T) {
 	}
 	for _, page := range pages {
 		ctx, cancel := context.WithTimeout(t.Context(), patience) // the stream of events does not end
-		request, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+page, nil)
-		if err != nil {
-			t.Fatal(err)
-		}
-		response, err := http.DefaultClient.Do(request)
-		if err != nil {
-			t.Fatal(err)
-		}
+		request := testhttp.Request(t, ctx, http.MethodGet, "http://"+page, nil)
+		response := testhttp.Do(t, request)
 		if response.StatusCode != http.StatusOK {
 			t.Errorf("%s: %s", page, response.Status)
 		}
 		cancel()
 		_ = response.Body.Close()
 	}
-	client, err := xmlrpc.NewClient(xmlrpc.DefaultClientOptions())
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer client.Close()
+	client := xmlrpctest.NewClient(t, xmlrpc.DefaultClientOptions())
 	addresses := map[string]string{"a node": at["gossipnode"], "the provider": at["provider"], "the monitor": at["monitor"]}
 	for owner, address := range addresses {
 		for _, method := range methods[owner] {

@@ -8,25 +8,23 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"gossiprpc/harness"
+	"gossiprpc/internal/testfile"
 )
 
 // folder makes a contestant in the working directory.
 func folder(t *testing.T, name string) {
 	t.Helper()
-	if err := os.Mkdir(name, 0o755); err != nil {
-		t.Fatal(err)
-	}
 	for file, text := range map[string]string{"start": "true", "contestant.json": `{"parameters": {"wait": "1s"}}`} {
-		if err := os.WriteFile(filepath.Join(name, file), []byte(text), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		testfile.Write(t, filepath.Join(name, file), text)
 	}
 }
 
 func summary(d Detector) string {
 	runs := [...]string{Ours: "ours", Command: "command", Memberlist: "memberlist", Folder: "folder"}[d.Runs]
-	return fmt.Sprintf("%s %s, %v %v, alone %t, agree %t, speed %g", runs, d.Label(), d.Freshness, d.Detector, d.Alone,
-		d.Agree, d.Speed)
+	return fmt.Sprintf("%s %s, %v %v, alone %t, agree %t, speed %g", runs, d.Label(), d.Freshness, d.Detector, d.Alone(),
+		d.Judges == harness.MonitorAndNodes, d.Speed)
 }
 
 func TestParse(t *testing.T) {

@@ -10,8 +10,8 @@ import (
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/backend/local"
 	"gossiprpc/harness/internal/replay"
+	"gossiprpc/harness/internal/simtest"
 	"gossiprpc/harness/scenario"
-	"gossiprpc/harness/sim"
 	"gossiprpc/internal/needs"
 	"gossiprpc/internal/viewer"
 )
@@ -19,17 +19,14 @@ import (
 // TestAddedNodeIsNamedWhenItStarts checks that an added node appears in the stream, with its name,
 // when it starts.
 func TestAddedNodeIsNamedWhenItStarts(t *testing.T) {
-	o := scenario.DefaultOptions()
-	o.Backend, o.Protocol, o.Nodes, o.Speed, o.Seed, o.Runs = sim.Backend{}, "rr", 4, 5, 1, t.TempDir()
+	o := simtest.Options(t, 1)
+	o.Protocol, o.Nodes, o.Speed = "rr", 4, 5
 	out, err := scenario.Run(t.Context(), o, "add.txt",
 		[]byte("cluster $NODES $PROTOCOL\nawait joined\nadd\nawait joined\nexpect alive others\n"))
 	if err != nil || out.Verdict != harness.Pass {
 		t.Fatalf("%s %v, %v", out.Verdict, out.Reasons, err)
 	}
-	run, err := replay.Open(out.Folder)
-	if err != nil {
-		t.Fatal(err)
-	}
+	run := openRun(t, out.Folder)
 	var named, act, start time.Duration
 	begun := 0
 	err = run.Stream(t.Context(), func(at time.Duration, e viewer.Event) {

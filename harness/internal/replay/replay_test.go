@@ -12,14 +12,15 @@ import (
 	"testing"
 	"time"
 
-	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/process"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/replay"
+	"gossiprpc/harness/internal/simtest"
 	"gossiprpc/harness/sim"
 	"gossiprpc/internal/machine"
 	"gossiprpc/internal/recording"
+	"gossiprpc/internal/testfile"
 	"gossiprpc/monitor/core"
 	"gossiprpc/provider/registry"
 )
@@ -47,19 +48,11 @@ func rehearse(t testing.TB, protocolName string, nodes int, lies ...lie) *rehear
 
 func rehearseWith(t testing.TB, protocolName string, nodes int, change func(*sim.Config), lies ...lie) *rehearsal {
 	t.Helper()
-	spec, ok := catalog.ByName(protocolName)
-	if !ok {
-		t.Fatalf("no protocol %s", protocolName)
-	}
 	r := &rehearsal{t: t, records: map[string]*bytes.Buffer{}, lies: lies}
-	c := sim.DefaultConfig(spec)
+	c := simtest.Config(t, protocolName)
 	c.Nodes, c.Epoch, c.Wrap = nodes, started, r.wrap
 	change(&c)
-	w, err := sim.New(c)
-	if err != nil {
-		t.Fatal(err)
-	}
-	r.World = w
+	r.World = simtest.World(t, c)
 	return r
 }
 
@@ -95,13 +88,8 @@ func (r *rehearsal) wrap(l sim.Life, m machine.Machine) machine.Machine {
 func (r *rehearsal) write() string {
 	r.t.Helper()
 	run := r.t.TempDir()
-	if err := os.Mkdir(filepath.Join(run, "records"), 0o755); err != nil {
-		r.t.Fatal(err)
-	}
 	for name, b := range r.records {
-		if err := os.WriteFile(filepath.Join(run, "records", name), b.Bytes(), 0o644); err != nil {
-			r.t.Fatal(err)
-		}
+		testfile.Write(r.t, filepath.Join(run, "records", name), b.Bytes())
 	}
 	return run
 }
@@ -296,18 +284,10 @@ func TestRecordsThatEndEarly(t *testing.T) {
 func TestWhatCannotBeReplayed(t *testing.T) {
 	run := killed(t, "rr").write()
 	one := filepath.Join(run, "records", "node1-1.rec")
-	file, err := os.ReadFile(one)
-	if err != nil {
-		t.Fatal(err)
-	}
+	file := testfile.Read(t, one)
 	file[5000] ^= 1
-	if err := os.WriteFile(one, file, 0o644); err != nil {
-		t.Fatal(err)
-	}
-	strange := filepath.Join(t.TempDir(), "x.rec")
-	if err := os.WriteFile(strange, []byte("something else"), 0o644); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, one, file)
+	strange := testfile.Temp(t, "x.rec", "something else")
 	for path, want := range map[string]string{
 		run: "node1-1.rec: damaged recording: ", one: "node1-1.rec: damaged recording: ",
 		strange: "x.rec: damaged recording: ", t.TempDir(): "no records in this folder",

@@ -18,10 +18,11 @@ import (
 
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/replay"
+	"gossiprpc/harness/internal/simtest"
 	"gossiprpc/harness/scenario"
-	"gossiprpc/harness/sim"
 	"gossiprpc/internal/machine"
 	"gossiprpc/internal/recording"
+	"gossiprpc/internal/testfile"
 	"gossiprpc/internal/viewer"
 )
 
@@ -32,19 +33,13 @@ const stored = "testdata/feff13d"
 // rules.
 func otherRules(t *testing.T, run string) string {
 	t.Helper()
-	folder := t.TempDir()
-	if err := os.CopyFS(folder, os.DirFS(run)); err != nil {
-		t.Fatal(err)
-	}
+	folder := testfile.Copy(t, run)
 	paths, err := filepath.Glob(filepath.Join(folder, "records", "*.rec"))
 	if err != nil || len(paths) == 0 {
 		t.Fatalf("%d records, %v", len(paths), err)
 	}
 	for _, path := range paths {
-		text, err := os.ReadFile(path)
-		if err != nil {
-			t.Fatal(err)
-		}
+		text := testfile.Read(t, path)
 		r, err := recording.NewReader(bytes.NewReader(text))
 		if err != nil {
 			t.Fatal(err)
@@ -148,8 +143,8 @@ func TestStoredRunsOpen(t *testing.T) {
 // simulated runs a scenario in virtual time, and returns its folder.
 func simulated(t *testing.T) string {
 	t.Helper()
-	o := scenario.DefaultOptions()
-	o.Backend, o.Protocol, o.Nodes, o.Seed, o.Runs = sim.Backend{}, "brr", 4, 7, t.TempDir()
+	o := simtest.Options(t, 7)
+	o.Protocol, o.Nodes = "brr", 4
 	out, err := scenario.Run(t.Context(), o, "test.txt",
 		[]byte("cluster 4 brr\nawait joined\nmenu 1\nkill node4\nawait results\nexpect dead node4\n"))
 	if err != nil || out.Verdict != harness.Pass {
@@ -163,11 +158,8 @@ func simulated(t *testing.T) string {
 func TestARunKeepsItsStory(t *testing.T) {
 	run := simulated(t)
 	var played bytes.Buffer
-	records, err := replay.Open(run)
-	if err != nil {
-		t.Fatal(err)
-	}
-	err = records.Stream(t.Context(), func(at time.Duration, e viewer.Event) {
+	records := openRun(t, run)
+	err := records.Stream(t.Context(), func(at time.Duration, e viewer.Event) {
 		line, err := viewer.AppendLine(nil, at, e)
 		if err != nil {
 			t.Error(err)
@@ -208,10 +200,7 @@ func stream(t *testing.T, run string) string {
 func TestDamagedStory(t *testing.T) {
 	run := simulated(t)
 	file := filepath.Join(run, replay.StoryFile)
-	whole, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
+	whole := testfile.Read(t, file)
 	pack := func(text string) string {
 		var b bytes.Buffer
 		z := gzip.NewWriter(&b)

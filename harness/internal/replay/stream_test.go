@@ -3,7 +3,6 @@ package replay_test
 import (
 	"bytes"
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -17,6 +16,8 @@ import (
 	"gossiprpc/internal/viewer"
 
 	"github.com/google/go-cmp/cmp"
+
+	"gossiprpc/internal/testfile"
 )
 
 // lines collects a stream as lines of text. It replaces the numbers of calls, because they depend
@@ -75,10 +76,7 @@ func TestStreamOfRecordsIsThatOfTheRun(t *testing.T) {
 			r.Restart("node6", "monitor")
 			r.Run(30 * time.Second)
 
-			run, err := replay.Open(r.write())
-			if err != nil {
-				t.Fatal(err)
-			}
+			run := openRun(t, r.write())
 			recorded := lines{t: t, calls: map[uint64]string{}}
 			if err := run.Stream(t.Context(), recorded.put); err != nil {
 				t.Fatal(err)
@@ -111,10 +109,7 @@ func TestStreamHasWhatTheHarnessDid(t *testing.T) {
 {"at_s":35,"event":"wrong","detail":"node1 is running"}
 {"at_s":36,"event":"restart","detail":["no`)
 	write(t, folder, "verdict.json", `{"verdict":"fail","reasons":["one","two"],"notes":["three"]}`)
-	run, err := replay.Open(folder)
-	if err != nil {
-		t.Fatal(err)
-	}
+	run := openRun(t, folder)
 	var got []string
 	var first viewer.Event
 	if err := run.Stream(t.Context(), func(at time.Duration, e viewer.Event) {
@@ -177,20 +172,25 @@ func TestDiaryThatIsNone(t *testing.T) {
 	} {
 		folder := killed(t, "rr").write()
 		write(t, folder, "events.jsonl", text)
-		run, err := replay.Open(folder)
-		if err != nil {
-			t.Fatal(err)
-		}
-		err = run.Stream(t.Context(), func(time.Duration, viewer.Event) {})
+		run := openRun(t, folder)
+		err := run.Stream(t.Context(), func(time.Duration, viewer.Event) {})
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: error %v, want %q", text, err, want)
 		}
 	}
 }
 
-func write(t *testing.T, folder, name, text string) {
+// openRun reads the records in a run's folder.
+func openRun(t testing.TB, folder string) *replay.Run {
 	t.Helper()
-	if err := os.WriteFile(filepath.Join(folder, name), []byte(text), 0o644); err != nil {
+	run, err := replay.Open(folder)
+	if err != nil {
 		t.Fatal(err)
 	}
+	return run
+}
+
+func write(t *testing.T, folder, name, text string) {
+	t.Helper()
+	testfile.Write(t, filepath.Join(folder, name), text)
 }

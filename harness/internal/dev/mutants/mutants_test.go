@@ -14,6 +14,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"gossiprpc/internal/needs"
+	"gossiprpc/internal/testfile"
 )
 
 // tiny returns a trial of a small module. One of the module's functions is covered by its
@@ -196,13 +197,8 @@ const badTest = "package largest\n\nimport \"testing\"\n\nfunc TestBad(t *testin
 func tinyWith(t *testing.T, test string) Trial {
 	t.Helper()
 	trial := tiny()
-	trial.Root = t.TempDir()
-	if err := os.CopyFS(trial.Root, os.DirFS("testdata/tiny")); err != nil {
-		t.Fatal(err)
-	}
-	if err := os.WriteFile(trial.Root+"/largest/more_test.go", []byte(test), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	trial.Root = testfile.Copy(t, "testdata/tiny")
+	testfile.Write(t, trial.Root+"/largest/more_test.go", test)
 	return trial
 }
 

@@ -3,15 +3,15 @@ package sweep
 import (
 	"io"
 	"math"
-	"os"
 	"slices"
 	"strings"
 	"testing"
 
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/internal/commands/settings"
+	"gossiprpc/harness/internal/simtest"
 	"gossiprpc/harness/internal/support/terminal"
-	"gossiprpc/harness/scenario"
+	"gossiprpc/internal/testfile"
 )
 
 // runShipped measures a built-in script in a new working directory, and returns what it has printed.
@@ -46,11 +46,8 @@ func TestTFailHasNoPartInAReturn(t *testing.T) {
 // TestColumnsHaveTheCountsOfResultsTxt runs a script whose result has one false failure.
 func TestColumnsHaveTheCountsOfResultsTxt(t *testing.T) {
 	t.Chdir(t.TempDir())
-	text, err := scenario.Scenarios.ReadFile("scenarios/pause.txt")
-	if err != nil {
-		t.Fatal(err)
-	}
-	s, err := New([]string{"--protocol=brr", "--repeat=2"}, "pause.txt", text, nil)
+	text := simtest.Shipped(t, "pause.txt")
+	s, err := New([]string{"--protocol=brr", "--repeat=2"}, "pause.txt", []byte(text), nil)
 	if err == nil {
 		err = s.task(t.Context(), terminal.On(io.Discard))
 	}
@@ -117,9 +114,7 @@ func TestAllCasesRunEachProtocolUnlessOneIsChosen(t *testing.T) {
 
 func TestAFileNamedAllIsAScript(t *testing.T) {
 	t.Chdir(t.TempDir())
-	if err := os.WriteFile("all", []byte(oneDeath), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, "all", oneDeath)
 	if s, err := newNamedSweep(t.Context(), io.Discard, input(""), "all", nil); err != nil || len(s.Points) != 1 {
 		t.Errorf("%v, want the one row of the file", err)
 	}

@@ -17,21 +17,17 @@ import (
 	"testing/fstest"
 
 	"gossiprpc/harness/internal/replay"
-	"gossiprpc/harness/scenario"
-	"gossiprpc/harness/sim"
+	"gossiprpc/harness/internal/simtest"
+	"gossiprpc/internal/testfile"
 	"gossiprpc/internal/viewer"
 )
 
 // recorded runs a script in virtual time, and returns the run's folder.
 func recorded(t *testing.T, script string) string {
 	t.Helper()
-	o := scenario.DefaultOptions()
-	o.Backend, o.Protocol, o.Seed, o.Runs = sim.Backend{}, "rr", 3, t.TempDir()
-	outcome, err := scenario.Run(t.Context(), o, "test.txt", []byte(script))
-	if err != nil {
-		t.Fatal(err)
-	}
-	return outcome.Folder
+	o := simtest.Options(t, 3)
+	o.Protocol = "rr"
+	return simtest.Run(t, o, "test.txt", script).Folder
 }
 
 const shortScript = "cluster 4 rr\nawait joined\nkill node4\nawait dead node4\nexpect dead node4\n"
@@ -66,10 +62,7 @@ func TestExportedPageHoldsTheWholeRun(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	page, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
+	page := testfile.Read(t, path)
 	found := element.FindSubmatch(page)
 	if found == nil {
 		t.Fatalf("no record in %s", path)
@@ -97,18 +90,12 @@ func TestExportedPageHoldsTheWholeRun(t *testing.T) {
 
 // TestExportOfAnOlderRun exports a run that was recorded by an older version.
 func TestExportOfAnOlderRun(t *testing.T) {
-	folder := t.TempDir()
-	if err := os.CopyFS(folder, os.DirFS("../../replay/testdata/feff13d/single-rr-8")); err != nil {
-		t.Fatal(err)
-	}
+	folder := testfile.Copy(t, "../../replay/testdata/feff13d/single-rr-8")
 	path, err := Export(t.Context(), folder)
 	if err != nil {
 		t.Fatal(err)
 	}
-	page, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
+	page := testfile.Read(t, path)
 	stream := unpack(t, string(element.FindSubmatch(page)[1]))
 	for _, want := range []string{
 		`"k":"act","what":"kill","nodes":[7]`, `"k":"verdict","node":7,"failed":true`, `"k":"case","n":1,"what":"end"`,
@@ -227,14 +214,9 @@ func TestDamagedRecord(t *testing.T) {
 		t.Fatal(err)
 	}
 	path := filepath.Join(folder, "records", "node2-1.rec")
-	record, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
+	record := testfile.Read(t, path)
 	record[len(record)/2] ^= 0x40
-	if err := os.WriteFile(path, record, 0o644); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, path, record)
 	if _, err := Export(t.Context(), folder); err == nil || !strings.Contains(err.Error(), "node2-1.rec") {
 		t.Errorf("error %v: want one that names the record", err)
 	}
@@ -285,9 +267,7 @@ func TestOnlyHere(t *testing.T) {
 func TestOpenSaysWhatItTakes(t *testing.T) {
 	for name, want := range map[string]string{"results.txt": "want a run's folder", "x.rec": "damaged recording"} {
 		file := filepath.Join(t.TempDir(), name)
-		if err := os.WriteFile(file, []byte("------------- Consensus Achieved --------------\n"), 0o644); err != nil {
-			t.Fatal(err)
-		}
+		testfile.Write(t, file, "------------- Consensus Achieved --------------\n")
 		err := Open(t.Context(), []string{file}, func(string) { t.Fatalf("%s is shown", name) })
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v, want %q", name, err, want)

@@ -3,7 +3,6 @@ package audit_test
 import (
 	"fmt"
 	"math/rand/v2"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -11,28 +10,24 @@ import (
 	"time"
 
 	"gossiprpc/harness"
+	"gossiprpc/harness/internal/simtest"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/sim"
 	"gossiprpc/internal/machine"
 	"gossiprpc/internal/needs"
+	"gossiprpc/internal/testfile"
 )
 
 const deathAndReturn = "\nexpect rules\nsleep 60s\nkill node8\nawait dead node8\nrestart node8\nsleep 10s\n"
 
 func options(t *testing.T) scenario.Options {
 	t.Helper()
-	o := scenario.DefaultOptions()
-	o.Backend, o.Seed, o.Runs = sim.Backend{}, 1, t.TempDir()
-	return o
+	return simtest.Options(t, 1)
 }
 
 func run(t *testing.T, o scenario.Options, script string) scenario.Outcome {
 	t.Helper()
-	out, err := scenario.Run(t.Context(), o, "script", []byte(script))
-	if err != nil {
-		t.Fatal(err)
-	}
-	return out
+	return simtest.Run(t, o, "script", script)
 }
 
 // having lists the rules with the given result.
@@ -76,10 +71,7 @@ func TestRulesApplyWhereTheirAssumptionsHold(t *testing.T) {
 func TestScriptsOptIn(t *testing.T) {
 	for line, want := range map[string]bool{"expect rules": true, "# expect rules": false} {
 		out := run(t, options(t), "cluster 4 rr\nsleep 20s\n"+line+"\n")
-		text, err := os.ReadFile(filepath.Join(out.Folder, "verdict.json"))
-		if err != nil {
-			t.Fatal(err)
-		}
+		text := testfile.Read(t, filepath.Join(out.Folder, "verdict.json"))
 		if strings.Contains(string(text), `"rule": "targets"`) != want || (out.Verdict == harness.Pass) != want {
 			t.Errorf("with %q, verdict.json is:\n%s", line, text)
 		}
@@ -166,19 +158,16 @@ func (m forgetful) Step(now time.Time, ev machine.Event) []machine.Effect {
 
 // A provider without a record breaks no rule itself, but its list leaves the rules about the ring nothing to examine.
 func TestARuleThatHasExaminedNothingIsNamed(t *testing.T) {
-	single, err := scenario.Scenarios.ReadFile("scenarios/single.txt")
-	if err != nil {
-		t.Fatal(err)
-	}
+	single := simtest.Shipped(t, "single.txt")
 	const idle = `the rule "targets" has examined nothing`
 	for _, c := range []struct {
 		script string
 		nodes  int
 		want   harness.Verdict
 	}{
-		{string(single), 8, harness.Unknown},
-		{string(single), 4, harness.Pass},
-		{"# mine\n" + string(single), 8, harness.Pass},
+		{single, 8, harness.Unknown},
+		{single, 4, harness.Pass},
+		{"# mine\n" + single, 8, harness.Pass},
 	} {
 		o := options(t)
 		o.Protocol, o.Nodes = "rr", c.nodes
