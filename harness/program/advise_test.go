@@ -15,6 +15,7 @@ import (
 	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/detector"
 	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness"
 	"gossiprpc/harness/internal/backend/local"
 	"gossiprpc/harness/internal/experiments/advise"
 	"gossiprpc/internal/needs"
@@ -53,7 +54,7 @@ func TestAdviceOfPhi(t *testing.T) {
 	needs.Processes(t)
 	brr, _ := catalog.ByName("brr")
 	for _, alone := range []bool{false, true} {
-		c := advise.Candidate{Parameters: catalog.DefaultParameters(brr), Alone: alone}
+		c := advise.Candidate{Parameters: catalog.DefaultParameters(brr), Judges: harness.JudgesOf(false, alone)}
 		c.Freshness, c.Detector = protocol.Emission, detector.Settings{Rule: detector.Phi, Threshold: 1}
 		advice := c.Processes()
 		if n := strings.Count(advice, "--detector phi"); n != 2 {

@@ -48,7 +48,7 @@ func TestALargeClusterNeverGetsAMonitorByItself(t *testing.T) {
 		return in.Plan("scenario:run")
 	}
 	for flags, alone := range map[string]bool{"--backend=sim": true, "--backend=local --monitor=on": false} {
-		if v, err := plan(flags); err != nil || v.Choice.Alone != alone {
+		if v, err := plan(flags); err != nil || v.Choice.Alone() != alone {
 			t.Errorf("%s: %v, want the nodes to judge: %t", flags, err, alone)
 		}
 	}
