@@ -14,9 +14,9 @@ import (
 // constructors of machines, and the arguments of hooks and meters. If the simulator needs
 // a function that makes a decision, that decision belongs in a machine.
 var vocabulary = map[string]string{
-	"protocol": "Acquaintance NewAcquaintance ByName DefaultParameters Parameters Spec Node Event Effect " +
-		"OpinionChanged Decided Library Guest SWIM",
-	"process":   "New Config Machine Observer Unheard",
+	"protocol":  "Acquaintance NewAcquaintance Spec Event Effect OpinionChanged",
+	"catalog":   "ByName DefaultParameters Parameters StyleOf Library Guest SWIM Opaque Leaves Listed Changed",
+	"process":   "New Config Machine Node Observer Unheard",
 	"core":      "New DefaultConfig Config Core Observer",
 	"registry":  "NewProvider Config",
 	"consensus": "State Input Event Failed Alive",
