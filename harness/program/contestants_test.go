@@ -18,7 +18,7 @@ import (
 func TestBrokenContestants(t *testing.T) {
 	needs.Minutes(t)
 	needs.Containers(t)
-	image := cmp.Or(os.Getenv("IMAGE"), "gossip")
+	image := cmp.Or(os.Getenv(needs.Image), "gossip")
 	needs.Present(t, "Docker with the image", (&docker.Backend{Image: image}).Available(t.Context()))
 	data, err := filepath.Abs("testdata/contestants")
 	if err != nil {

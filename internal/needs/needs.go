@@ -6,6 +6,8 @@
 //
 // A failed test gets a second try only if it has called [Processes], [Containers] or [Browser], because a busy machine
 // can make such a test fail. A skip for any other reason than the size fails CI.
+//
+// No test sees the settings that the user has exported, such as BACKEND: see [HideSettings].
 package needs
 
 import (

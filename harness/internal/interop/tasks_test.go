@@ -48,7 +48,7 @@ func TestAFolderIsNoImage(t *testing.T) {
 
 func TestImagesAreCheckedFirst(t *testing.T) {
 	needs.Containers(t)
-	ours := cmp.Or(os.Getenv("IMAGE"), "gossip")
+	ours := cmp.Or(os.Getenv(needs.Image), "gossip")
 	needs.Present(t, "Docker and the image", (&docker.Backend{Image: ours}).Available(t.Context()))
 	const missing = "gossip-never-built"
 	for want, got := range map[string]string{

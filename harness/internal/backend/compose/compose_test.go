@@ -68,7 +68,7 @@ func (p composed) bash(service, script string) string {
 // up starts the containers for three nodes. They lack the locale in their LC_ALL, so each bash begins with a warning.
 func up(t *testing.T) composed {
 	needs.Containers(t)
-	image := cmp.Or(os.Getenv("IMAGE"), "gossip")
+	image := cmp.Or(os.Getenv(needs.Image), "gossip")
 	needs.Program(t, "docker", "image", "inspect", image)
 	p := composed{t: t, name: fmt.Sprint("gossip-test-compose-", os.Getpid())}
 	p.docker("network", "create", p.name)

@@ -26,7 +26,7 @@ func backend(t *testing.T) *Backend {
 	t.Helper()
 	needs.Containers(t)
 	t.Parallel()
-	b := &Backend{Image: os.Getenv("IMAGE"), Prefix: fmt.Sprintf("gossip-test-%d-", clusters.Add(1))}
+	b := &Backend{Image: os.Getenv(needs.Image), Prefix: fmt.Sprintf("gossip-test-%d-", clusters.Add(1))}
 	if err := b.Available(t.Context()); err != nil {
 		t.Skip(err)
 	}

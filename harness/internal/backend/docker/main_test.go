@@ -10,6 +10,7 @@ import (
 
 	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/harness"
+	"gossiprpc/internal/needs"
 )
 
 // crashEnv is an environment variable with a prefix. If it is set, the test binary starts a cluster
@@ -26,7 +27,7 @@ func TestMain(m *testing.M) {
 func startAndHang(prefix string) {
 	dir, err := os.MkdirTemp("", "gossip-crash-")
 	if err == nil {
-		_, err = (&Backend{Image: os.Getenv("IMAGE"), Prefix: prefix}).Start(context.Background(), specOf(2, dir))
+		_, err = (&Backend{Image: os.Getenv(needs.Image), Prefix: prefix}).Start(context.Background(), specOf(2, dir))
 	}
 	fmt.Println("started", err)
 	select {}

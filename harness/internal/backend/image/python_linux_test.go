@@ -93,7 +93,7 @@ func TestTheOriginalsCommandsStartOurPrograms(t *testing.T) {
 func needsImage(t *testing.T) string {
 	t.Helper()
 	needs.Containers(t)
-	tag := cmp.Or(os.Getenv("IMAGE"), "gossip")
+	tag := cmp.Or(os.Getenv(needs.Image), "gossip")
 	_, err := labelsOf(t.Context(), tag)
 	needs.Present(t, "Docker and the image", err)
 	return tag

@@ -21,7 +21,8 @@ func pass(t *testing.T, node, script string) (history.History, string) {
 	t.Helper()
 	needs.Containers(t)
 	t.Parallel()
-	v, err := settings.From(os.Environ()).With("NODE", node).With("PREFIX", "gossip-contestant-").Plan("scenario:run")
+	v, err := settings.From([]string{"IMAGE=" + os.Getenv(needs.Image)}).With("NODE", node).
+		With("PREFIX", "gossip-contestant-").Plan("scenario:run")
 	if err != nil {
 		t.Fatal(err)
 	}

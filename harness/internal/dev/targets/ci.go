@@ -82,9 +82,7 @@ func newCiRun(ctx context.Context, out io.Writer, v settings.Values, flags ...st
 	if err != nil {
 		return nil, err
 	}
-	// Tests of several packages start mage at the same time. Each start would write and delete the same file in the
-	// module's root, unless mage reuses the program that it has just built for this target.
-	if err := errors.Join(os.Setenv(needs.Long, "on"), os.Setenv("MAGEFILE_HASHFAST", "1")); err != nil {
+	if err := os.Setenv(needs.Long, "on"); err != nil {
 		return nil, err
 	}
 	parts, err := newSuites(ctx, flags...)
@@ -143,9 +141,7 @@ func (c *ciRun) chaos(ctx context.Context, s *stages, first, count uint64) {
 	}{{"AGREE=off", count}, {"AGREE=on", count / 4}, {"MONITOR=off", count / 4}, {"PROTOCOL=library", count / 4}} {
 		seeds := fmt.Sprintf("SEEDS=%d-%d", first, first+search.count-1)
 		s.run("chaos with "+search.detector+" "+seeds, func() error {
-			environ := []string{
-				lessGC, "SEED=", "PROTOCOL=", "AGREE=", "MONITOR=", seeds, search.detector, "RUNS=" + c.values.Runs,
-			}
+			environ := []string{lessGC, seeds, search.detector, "RUNS=" + c.values.Runs}
 			if err := inOwnProcess(ctx, s.out, environ, "chaos"); err != nil {
 				return fmt.Errorf("chaos with %s %s: %w", search.detector, seeds, err)
 			}

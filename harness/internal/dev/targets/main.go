@@ -9,6 +9,8 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
+	"strings"
 
 	"gossiprpc/harness/internal/commands"
 	"gossiprpc/harness/internal/commands/containers"
@@ -20,6 +22,8 @@ import (
 	"gossiprpc/harness/internal/experiments/figures"
 	"gossiprpc/harness/internal/experiments/scale"
 	"gossiprpc/harness/internal/interop"
+	declared "gossiprpc/harness/internal/support/targets"
+	"gossiprpc/internal/needs"
 )
 
 // mageTargetInput is a call of a target. Mage has checked the number of arguments.
@@ -34,12 +38,31 @@ func (c mageTargetInput) run(target string, do settings.Command) error {
 	return c.in.Run(c, c.out, target, do)
 }
 
+// runTests runs test:ci or test:all. They take only the settings that describe the machine, such as IMAGE, so that the
+// user's shell cannot change what they check.
+func (c mageTargetInput) runTests(do settings.Command) error {
+	test, _ := declared.Named("test")
+	c.in = settings.From(slices.DeleteFunc(os.Environ(), func(pair string) bool {
+		name, _, _ := strings.Cut(pair, "=")
+		return !test.Uses(name)
+	}))
+	return c.run("test", func(ctx context.Context, out io.Writer, v settings.Values) error {
+		needs.HideSettings()
+		// Tests of several packages start mage at the same time. Each start would write and delete the same file in the
+		// module's root, unless mage reuses the program that it has just built for this target.
+		if err := errors.Join(os.Setenv("MAGEFILE_HASHFAST", "1"), os.Setenv(needs.Image, v.Image)); err != nil {
+			return err
+		}
+		return do(ctx, out, v)
+	})
+}
+
 const takePictures = "./harness/internal/dev/pictures/take"
 
 var targets = map[string]func(c mageTargetInput) error{
 	"test":     func(c mageTargetInput) error { return test(c, c.out) },
-	"test:ci":  func(c mageTargetInput) error { return c.run("test", testCI) },
-	"test:all": func(c mageTargetInput) error { return c.run("test", testAll) },
+	"test:ci":  func(c mageTargetInput) error { return c.runTests(testCI) },
+	"test:all": func(c mageTargetInput) error { return c.runTests(testAll) },
 	"build":    func(c mageTargetInput) error { return build(c, c.out) },
 	"lint":     func(c mageTargetInput) error { return lint(c, c.out) },
 	"chaos":    func(c mageTargetInput) error { return c.run("chaos", commands.PlaySeeds) }, // a stage of test:ci and test:all

@@ -153,7 +153,7 @@ var all = map[string]Target{
 		Flags: "FRESHNESS SPEED", Variables: "PROTOCOL NODES SEED RUNS BACKEND", Defaults: "SPEED=5",
 		Detectors: GossipOnly,
 	},
-	"test":             {Variables: suites},
+	"test":             {Variables: "RUNS DETAILS IMAGE PREFIX" + bases},
 	"docker:scenarios": {Variables: suites},
 	"kubernetes:test":  {Variables: "SPEED" + suites},
 	"image":            {Variables: "IMAGE" + bases},
