@@ -41,8 +41,20 @@ func (Test) Default(ctx context.Context) error { return mage.Upkeep(ctx, "test")
 // CI runs the slower checks of CI: lint, browser, chaos and containers; run the target test first
 func (Test) CI(ctx context.Context) error { return mage.Upkeep(ctx, "test:ci") }
 
-// All runs every check: long tests, chaos, mutants, soak and containers; takes hours
-func (Test) All(ctx context.Context) error { return mage.Upkeep(ctx, "test:all") }
+// All runs every check in stages, which takes hours: test:all (those that are left), test:all STAGE..., test:all list
+func (Test) All(ctx context.Context) error {
+	// Mage has no variable number of arguments, so this target takes the rest of the command line.
+	self := slices.IndexFunc(os.Args, func(arg string) bool { return strings.EqualFold(arg, "test:all") })
+	var stages []string
+	if self >= 0 {
+		stages = os.Args[self+1:]
+	}
+	err := mage.Upkeep(ctx, append([]string{"test:all"}, stages...)...)
+	if err == nil && len(stages) > 0 {
+		os.Exit(0) // mage would take the stages for targets
+	}
+	return err
+}
 
 // Build builds everything for Linux, macOS and Windows
 func Build(ctx context.Context) error { return mage.Upkeep(ctx, "build") }

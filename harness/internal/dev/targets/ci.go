@@ -1,7 +1,6 @@
 package main
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
@@ -42,17 +41,17 @@ func testCI(ctx context.Context, out io.Writer, v settings.Values) error {
 	if err != nil {
 		return err
 	}
-	s := stages{out: out, larger: []string{"test:all", "kubernetes:test"}, tests: quick}
-	s.errs = append(s.errs, s.beside(func(s *stages) {
+	s := steps{out: out, larger: []string{"test:all", "kubernetes:test"}, tests: quick}
+	s.errs = append(s.errs, s.beside(func(s *steps) {
 		s.run("lint", func() error { return errors.Join(tidy(ctx, s.out), lint(ctx, s.out), licences(ctx, s.out)) })
 		s.test("longer tests", func() (results, error) { return c.virtual.each(ctx, s.out, left, 1) })
 		s.test("other modules", func() (results, error) { return otherModules(ctx, s.out, memberlistModule) })
-		c.chaos(ctx, s, 1, 500)
+		chaos(ctx, s, v.Runs, 1, 500)
 		s.run("some mutants", func() error { return mutants.Sample(ctx, s.out) })
-	}, func(s *stages) {
+	}, func(s *steps) {
 		s.test("browser", func() (results, error) { return c.browser.each(ctx, s.out, left, 1) })
 		s.test("programs and lab", func() (results, error) { return c.programs.with(c.lab).each(ctx, s.out, left, 3) })
-		c.scenarioStage(s, "test cases in containers", func() ([]scenario.Outcome, error) {
+		c.scenarioStep(s, "test cases in containers", func() ([]scenario.Outcome, error) {
 			return ciContainers(ctx, s.out, c.values, c.options, false)
 		})
 	}))
@@ -69,7 +68,7 @@ func longerTests(quick results) (results, error) {
 	return left, nil
 }
 
-// ciRun has what test:ci and test:all share.
+// ciRun has what the steps of test:ci share.
 type ciRun struct {
 	suites
 	values   settings.Values
@@ -77,7 +76,7 @@ type ciRun struct {
 	outcomes []scenario.Outcome
 }
 
-func newCiRun(ctx context.Context, out io.Writer, v settings.Values, flags ...string) (*ciRun, error) {
+func newCiRun(ctx context.Context, out io.Writer, v settings.Values) (*ciRun, error) {
 	o, err := commands.Prepare(ctx, out, v)
 	if err != nil {
 		return nil, err
@@ -85,11 +84,12 @@ func newCiRun(ctx context.Context, out io.Writer, v settings.Values, flags ...st
 	if err := os.Setenv(needs.Long, "on"); err != nil {
 		return nil, err
 	}
-	parts, err := newSuites(ctx, flags...)
+	parts, err := newSuites(ctx)
 	return &ciRun{suites: parts, values: v, options: o}, err
 }
 
-// each runs those of the wanted tests that are in the suite, in several packages at a time.
+// each runs those of the wanted tests that are in the suite, in several packages at a time. These write to out
+// concurrently.
 func (s suite) each(ctx context.Context, out io.Writer, wanted results, together int) (all results, err error) {
 	var running errgroup.Group
 	var ending sync.Mutex
@@ -105,17 +105,15 @@ func (s suite) each(ctx context.Context, out io.Writer, wanted results, together
 			continue
 		}
 		running.Go(func() error {
-			var text bytes.Buffer
-			more, errMore := s.only(pkg, tests...).run(ctx, &text)
+			more, errMore := s.only(pkg, tests...).run(ctx, out)
 			ending.Lock()
 			defer ending.Unlock()
 			all, err = all.update(more), errors.Join(err, errMore)
-			_, errOut := text.WriteTo(out)
-			return errOut
+			return nil
 		})
 	}
-	errOut := running.Wait()
-	return all, errors.Join(err, errOut)
+	_ = running.Wait() // the errors are in err
+	return all, err
 }
 
 // The modules that keep large dependencies out of go.mod.
@@ -134,14 +132,14 @@ func otherModules(ctx context.Context, out io.Writer, modules ...string) (all re
 }
 
 // chaos runs seeds from first on. Voting nodes with and without a monitor, and the library, get a quarter each.
-func (c *ciRun) chaos(ctx context.Context, s *stages, first, count uint64) {
+func chaos(ctx context.Context, s *steps, runs string, first, count uint64) {
 	for _, search := range []struct {
 		detector string
 		count    uint64
 	}{{"AGREE=off", count}, {"AGREE=on", count / 4}, {"MONITOR=off", count / 4}, {"PROTOCOL=library", count / 4}} {
 		seeds := fmt.Sprintf("SEEDS=%d-%d", first, first+search.count-1)
 		s.run("chaos with "+search.detector+" "+seeds, func() error {
-			environ := []string{lessGC, seeds, search.detector, "RUNS=" + c.values.Runs}
+			environ := []string{lessGC, seeds, search.detector, "RUNS=" + runs}
 			if err := inOwnProcess(ctx, s.out, environ, "chaos"); err != nil {
 				return fmt.Errorf("chaos with %s %s: %w", search.detector, seeds, err)
 			}
@@ -159,8 +157,8 @@ func inOwnProcess(ctx context.Context, out io.Writer, environ []string, target s
 	return command(ctx, out, environ, self, target)
 }
 
-// scenarioStage runs a stage of scenario scripts.
-func (c *ciRun) scenarioStage(s *stages, name string, do func() ([]scenario.Outcome, error)) {
+// scenarioStep runs a step of scenario scripts.
+func (c *ciRun) scenarioStep(s *steps, name string, do func() ([]scenario.Outcome, error)) {
 	s.run(name, func() error {
 		outcomes, err := do()
 		c.outcomes = append(c.outcomes, outcomes...)
@@ -169,19 +167,25 @@ func (c *ciRun) scenarioStage(s *stages, name string, do func() ([]scenario.Outc
 }
 
 // conclude replays the runs of the scripts, and counts them as tests.
-func (c *ciRun) conclude(ctx context.Context, s *stages) error {
+func (c *ciRun) conclude(ctx context.Context, s *steps) error {
 	if len(c.outcomes) > 0 {
 		s.run("replay", func() error { return replayAll(ctx, s.out, c.outcomes) })
 		commands.PrintResults(terminal.On(s.out), c.outcomes)
 	}
-	for _, o := range c.outcomes {
+	s.tests = append(s.tests, asTests(c.outcomes)...)
+	return s.conclude()
+}
+
+// asTests returns a test's result for each run of a script.
+func asTests(outcomes []scenario.Outcome) (tests results) {
+	for _, o := range outcomes {
 		r := result{testName: testName{"scenario", o.Folder}, Action: "pass"}
 		if o.Verdict != harness.Pass {
 			r.Action, r.Said = "fail", []string{fmt.Sprintln(o.Verdict, o.Reasons)}
 		}
-		s.tests = append(s.tests, r)
+		tests = append(tests, r)
 	}
-	return s.conclude()
+	return tests
 }
 
 // replayAll replays the records of all runs. It returns an error if the effects of a machine

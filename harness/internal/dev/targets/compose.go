@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"gossiprpc/harness/internal/backend/docker"
+	"gossiprpc/harness/internal/commands"
 	"gossiprpc/harness/internal/support/tools"
 )
 
@@ -18,12 +19,11 @@ const (
 	composeVersion = "v5.8.1"
 )
 
-// withComposePlugin repeats the tests that call Compose, with its latest release. Without an engine or an image it is skipped,
-// except in CI.
+// withComposePlugin repeats the tests that call Compose, with its latest release. Without an engine or an image, the
+// result is unknown.
 func withComposePlugin(ctx context.Context, out io.Writer, s suite, image string) (results, error) {
-	if err := (&docker.Backend{Image: image}).Available(ctx); err != nil && !inCI() {
-		fmt.Fprintf(out, "no tests with Compose %s: %v\n", composeVersion, err)
-		return nil, nil
+	if err := (&docker.Backend{Image: image}).Available(ctx); err != nil {
+		return nil, commands.Unknown("no tests with Compose %s: %w", composeVersion, err)
 	}
 	plugin, err := ownCompose(ctx, out)
 	if err != nil {
@@ -31,12 +31,7 @@ func withComposePlugin(ctx context.Context, out io.Writer, s suite, image string
 	}
 	s.packages, s.env = []string{"./harness/e2e/byhand"}, append(slices.Clone(s.env), "TEST_COMPOSE="+plugin)
 	s.flags = append(slices.Clone(s.flags), "-skip", "TestLifeUnderSwarm") // it takes minutes, and calls no Compose
-	all, err := s.run(ctx, out)
-	for i := range all {
-		// Under the same name, a pass would count as the second try of a test that has failed with the machine's Compose.
-		all[i].Package += " (Compose " + composeVersion + ")"
-	}
-	return all, err
+	return s.run(ctx, out)
 }
 
 // ownCompose returns the path of that Compose, and builds it first if it is missing. Like the linter, it stays out of

@@ -4,12 +4,12 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"os"
 	"runtime"
 
 	"gossiprpc/harness/internal/backend/docker"
+	"gossiprpc/harness/internal/commands"
 	"gossiprpc/harness/internal/support/tools"
 )
 
@@ -20,14 +20,13 @@ func asNewcomer(ctx context.Context, out io.Writer, image string) error {
 	if runtime.GOOS != "linux" {
 		missing = errors.New("a container cannot run this machine's Go, want Linux")
 	}
-	if missing != nil && !inCI() {
-		fmt.Fprintf(out, "not checked: %v\n", missing)
-		return nil
+	if missing != nil {
+		return commands.Unknown("not checked: %w", missing)
 	}
 	source, errSource := os.Getwd()
 	root, errRoot := tools.Output(ctx, "go", "env", "GOROOT")
 	modules, errModules := tools.Output(ctx, "go", "env", "GOMODCACHE")
-	if err := errors.Join(missing, errSource, errRoot, errModules); err != nil {
+	if err := errors.Join(errSource, errRoot, errModules); err != nil {
 		return err
 	}
 	const script = `mkdir clone && cd clone && tar -cC /source --exclude ./.git --exclude ./runs . | tar -x && ` +
@@ -40,9 +39,8 @@ func asNewcomer(ctx context.Context, out io.Writer, image string) error {
 // asLaptop runs README's test command in a clone as Git for Windows makes it, and with the single loopback address of
 // macOS. Only the relays keep their addresses, because they run on Linux alone. The clone has what is committed.
 func asLaptop(ctx context.Context, out io.Writer) error {
-	if _, err := tools.Output(ctx, "unshare", "--net", "ip", "link"); err != nil && !inCI() {
-		fmt.Fprintf(out, "not checked, want root on Linux: %v\n", err)
-		return nil
+	if _, err := tools.Output(ctx, "unshare", "--net", "ip", "link"); err != nil {
+		return commands.Unknown("not checked, want root on Linux: %w", err)
 	}
 	const script = `clone=$(mktemp -d); trap 'rm -rf "$clone"' EXIT
 git clone --quiet --config core.autocrlf=true . "$clone"; cd "$clone"

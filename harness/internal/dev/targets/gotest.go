@@ -86,7 +86,7 @@ func (s suite) onceCached(ctx context.Context, out io.Writer) (results, error) {
 
 // only returns the suite with some tests of one package.
 func (s suite) only(pkg string, tests ...string) suite {
-	s.packages, s.flags = []string{pkg}, append(slices.Clone(s.flags), "-run", "^("+strings.Join(tests, "|")+")$")
+	s.packages, s.flags = []string{pkg}, append(slices.Clone(s.flags), "-run", exactly(tests...))
 	return s
 }
 

@@ -60,14 +60,18 @@ func (c mageTargetInput) runTests(do settings.Command) error {
 const takePictures = "./harness/internal/dev/pictures/take"
 
 var targets = map[string]func(c mageTargetInput) error{
-	"test":     func(c mageTargetInput) error { return test(c, c.out) },
-	"test:ci":  func(c mageTargetInput) error { return c.runTests(testCI) },
-	"test:all": func(c mageTargetInput) error { return c.runTests(testAll) },
-	"build":    func(c mageTargetInput) error { return build(c, c.out) },
-	"lint":     func(c mageTargetInput) error { return lint(c, c.out) },
-	"chaos":    func(c mageTargetInput) error { return c.run("chaos", commands.PlaySeeds) }, // a stage of test:ci and test:all
-	"soak":     func(c mageTargetInput) error { return runSoak(c, c.out, c.in, c.args[0]) },
-	"mutants":  func(c mageTargetInput) error { return c.run("mutants", mutants.TryListed) },
+	"test":    func(c mageTargetInput) error { return test(c, c.out) },
+	"test:ci": func(c mageTargetInput) error { return c.runTests(testCI) },
+	"test:all": func(c mageTargetInput) error {
+		return c.runTests(func(ctx context.Context, out io.Writer, v settings.Values) error {
+			return testAll(ctx, out, v, c.args)
+		})
+	},
+	"build":   func(c mageTargetInput) error { return build(c, c.out) },
+	"lint":    func(c mageTargetInput) error { return lint(c, c.out) },
+	"chaos":   func(c mageTargetInput) error { return c.run("chaos", commands.PlaySeeds) }, // for test:ci and test:all
+	"soak":    func(c mageTargetInput) error { return runSoak(c, c.out, c.in, c.args[0]) },
+	"mutants": func(c mageTargetInput) error { return c.run("mutants", mutants.TryListed) },
 	"mutants:random": func(c mageTargetInput) error {
 		return mutants.TryRandom(c, c.out, c.in, c.args[0], c.args[1], c.args[2])
 	},

@@ -20,7 +20,7 @@ const quickResults = "runs/quick-tests.json"
 // test builds and vets the module, and runs the quick tests. In CI those of the programs run with the race detector,
 // and no result comes from Go's test cache. Its last line counts the tests.
 func test(ctx context.Context, out io.Writer) error {
-	s := stages{out: out, larger: []string{"CI", "test:all", "kubernetes:test"}}
+	s := steps{out: out, larger: []string{"CI", "test:all", "kubernetes:test"}}
 	s.run("build and vet", func() error {
 		// Only the programs that tests start are linked. The tests would otherwise write them at the same time.
 		_, err := local.Build(ctx)

@@ -36,13 +36,18 @@ type result struct {
 	FirstTry string   // the end of its output at a first try that has failed
 }
 
-// print prints the whole output of a failure, and the last line of a package that has passed.
+// longSeconds is the duration from which a test's pass is printed, so that a long package shows its progress.
+const longSeconds = 30
+
+// print prints the whole output of a failure, and one line for a package or a long test that has passed.
 func (r result) print(out io.Writer) {
 	switch {
 	case r.Action == "fail":
 		fmt.Fprint(out, strings.Join(r.lines(), ""))
 	case r.Action == "pass" && r.Test == "" && len(r.Said) > 0:
 		fmt.Fprint(out, r.Said[len(r.Said)-1])
+	case r.Action == "pass" && r.Seconds >= longSeconds:
+		fmt.Fprintf(out, "ok  \t%v\t%.0fs\n", r.testName, r.Seconds)
 	}
 }
 
@@ -73,6 +78,10 @@ func (all results) where(chosen func(result) bool) results {
 
 func (all results) count(action string) int {
 	return len(all.where(func(r result) bool { return r.Action == action }))
+}
+
+func (all results) counts() string {
+	return fmt.Sprintf("%d passed, %d failed, %d skipped", all.count("pass"), all.count("fail"), all.count("skip"))
 }
 
 // again returns the test functions that get a second try. Each of their failures must be in real time.

@@ -50,8 +50,7 @@ func runSoak(ctx context.Context, out io.Writer, in settings.Input, duration str
 // shortSoak runs the soak test as a part of test:all.
 func shortSoak(ctx context.Context, out io.Writer, v settings.Values) error {
 	if runtime.GOOS != "linux" {
-		fmt.Fprintln(out, "no soak: it needs Linux")
-		return nil
+		return commands.Unknown("no soak: it needs Linux")
 	}
 	v.Speed, v.Nodes = 5, 8
 	return soaked(ctx, out, v, soakInTests)

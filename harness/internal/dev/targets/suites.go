@@ -35,19 +35,22 @@ type suites struct {
 	programs suite // node, monitor, provider, library and their shared packages, as far as they are concurrent
 	lab      suite // the concurrent packages of the harness
 	browser  suite // they cannot run beside containers, because Chromium stops loading when a network appears
+
+	sources map[string][]byte // the text of each package's Go files
 }
 
 // newSuites returns the suites of the module.
 func newSuites(ctx context.Context, flags ...string) (suites, error) {
 	// The timeout is for the tests of one package, and allows for a busy machine. The caller's flags can override it.
 	all := suite{flags: append([]string{"-timeout", "30m"}, flags...)}
-	s := suites{all, all, all, all}
+	s := suites{all, all, all, all, map[string][]byte{}}
 	s.virtual.env = []string{lessGC} // other tests measure the memory of programs
 	const format = "{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}} {{.Dir}}{{end}}"
 	listed, err := tools.Output(ctx, "go", "list", "-f", format, "./...")
 	for line := range strings.Lines(listed) {
 		pkg, dir, _ := strings.Cut(strings.TrimSpace(line), " ")
 		source, errSource := sourceOf(dir)
+		s.sources[pkg] = source
 		part := &s.programs
 		switch {
 		case needsBrowser.Match(source):
@@ -93,18 +96,24 @@ func (s suite) runRaced(ctx context.Context, out io.Writer) (results, error) {
 	return all.update(more), errors.Join(err, errMore)
 }
 
-// raced returns the suite with the race detector, if that works. On Linux it needs a C compiler, which a machine with
-// only Go lacks. CI fails without one.
+// raced returns the suite with the race detector, if that works.
 func (s suite) raced(ctx context.Context, out io.Writer) suite {
-	if runtime.GOOS != "darwin" && !inCI() {
-		cc, err := tools.Output(ctx, "go", "env", "CC")
-		cgo, errCgo := tools.Output(ctx, "go", "env", "CGO_ENABLED")
-		_, errCC := exec.LookPath(strings.Fields(cc + " none")[0])
-		if errors.Join(err, errCgo, errCC) != nil || cgo != "1" {
-			fmt.Fprintln(out, "no C compiler here: the tests run without the race detector")
-			return s
-		}
+	if !hasRaceDetector(ctx) {
+		fmt.Fprintln(out, "no C compiler here: the tests run without the race detector")
+		return s
 	}
 	s.flags = slices.Concat(s.flags, []string{"-race"})
 	return s
+}
+
+// hasRaceDetector reports whether to use the race detector. On Linux it needs a C compiler, which a machine with only
+// Go lacks. CI fails without one.
+func hasRaceDetector(ctx context.Context) bool {
+	if runtime.GOOS == "darwin" || inCI() {
+		return true
+	}
+	cc, err := tools.Output(ctx, "go", "env", "CC")
+	cgo, errCgo := tools.Output(ctx, "go", "env", "CGO_ENABLED")
+	_, errCC := exec.LookPath(strings.Fields(cc + " none")[0])
+	return errors.Join(err, errCgo, errCC) == nil && cgo == "1"
 }

@@ -114,7 +114,7 @@ func TestSecondTry(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			var out strings.Builder
-			s := stages{out: &out, larger: []string{"test:all"}}
+			s := steps{out: &out, larger: []string{"test:all"}}
 			s.test("tests", func() (results, error) { return module(t, c.tests).run(t.Context(), &out) })
 			err := s.conclude()
 			lines := strings.Split(strings.TrimSpace(out.String()), "\n")
@@ -175,7 +175,7 @@ func TestSkipsBySize(t *testing.T) {
 		{[]string{"test:all"}, "CI", true},
 		{nil, "test:all", true},
 	} {
-		s := stages{out: io.Discard, larger: c.larger, tests: results{{Action: "pass"}, {Action: "skip", LeftTo: c.leftTo}}}
+		s := steps{out: io.Discard, larger: c.larger, tests: results{{Action: "pass"}, {Action: "skip", LeftTo: c.leftTo}}}
 		if err := s.conclude(); (err != nil) != c.fails {
 			t.Errorf("a test is left to %s, and the larger sets are %q: error %v", c.leftTo, c.larger, err)
 		}
