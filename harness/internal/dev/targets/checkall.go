@@ -88,7 +88,7 @@ func (c allChecks) stages() []stage {
 			}
 			return asNewcomer(ctx, out, v.Image)
 		}},
-		{"laptop", "quick tests with the line ends of Windows and the loopback of macOS", func(ctx context.Context) error {
+		{"laptop", "quick tests with Windows' line ends and macOS's loopback", func(ctx context.Context) error {
 			return asLaptop(ctx, out)
 		}},
 	}, c.mutantStages(), c.fuzzStages(time.Minute))

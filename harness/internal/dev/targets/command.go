@@ -13,6 +13,9 @@ import (
 
 // command runs a program in the module's root and writes its output to out.
 func command(ctx context.Context, out io.Writer, env []string, name string, args ...string) error {
+	if err := ctx.Err(); err != nil { // after an interruption, do not announce the remaining commands
+		return err
+	}
 	fmt.Fprintf(out, "$ %s\n", strings.Join(slices.Concat(env, []string{name}, args), " "))
 	cmd := exec.CommandContext(ctx, name, args...)
 	cmd.Env = append(os.Environ(), env...)

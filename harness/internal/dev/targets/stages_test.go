@@ -159,7 +159,7 @@ func TestEachTestHasOneStage(t *testing.T) {
 				t.Errorf("no stage fuzzes %v", test)
 			}
 		}
-		if strings.Contains(test.Package+"/", memberlistModule+"/") || strings.Contains(test.Package+"/", kubernetesModule+"/") {
+		if strings.Contains(test.Package, memberlistModule) || strings.Contains(test.Package, kubernetesModule) {
 			continue // the stage modules runs it
 		}
 		if n := count(selections[test.Package], test.Test); n != 1 {
@@ -231,8 +231,10 @@ func TestEachMutantHasOneStage(t *testing.T) {
 // The names become names of files, and jobs of the weekly workflow.
 func TestStageNames(t *testing.T) {
 	seen := map[string]bool{"list": true}
-	c := allChecks{mutants: make([]mutants.Mutant, 2*mutantsPerStage)}
-	c.sources = map[string][]byte{"tested": []byte("func FuzzNew(f *testing.F) {}")}
+	c := allChecks{
+		mutants: make([]mutants.Mutant, 2*mutantsPerStage),
+		sources: map[string][]byte{"tested": []byte("func FuzzNew(f *testing.F) {}")},
+	}
 	for _, s := range c.stages() {
 		if seen[s.name] || !regexp.MustCompile(`^[a-z0-9-]+$`).MatchString(s.name) {
 			t.Errorf("stage %q: want a new name of small letters, digits and hyphens", s.name)
