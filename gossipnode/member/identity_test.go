@@ -17,7 +17,6 @@ import (
 	"gossiprpc/gossipnode/agent"
 	"gossiprpc/gossipnode/member"
 	"gossiprpc/gossipnode/member/membertest"
-	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/internal/needs"
 	"gossiprpc/internal/xmlrpc"
 )
@@ -45,20 +44,8 @@ var strangers = map[string]stranger{
 		w.runPod(ctx, peer)
 	},
 	"a node outside the library": func(ctx context.Context, w *world, c member.Config) {
-		node, err := agent.New(agent.Config{
-			Self: "other:5000", Protocol: "brr", Timing: protocol.LANTiming(), Connect: true,
-			Server: xmlrpc.DefaultServerOptions(), Dial: func(context.Context, string, string) (net.Conn, error) {
-				return nil, syscall.ENETUNREACH
-			}, Logger: slog.New(logs),
-		})
-		if err != nil {
-			panic(err) // the settings are valid
-		}
-		w.readers.Go(func() {
-			if err := node.Run(ctx, c.Listener); err != nil {
-				w.errorf("%s: %v", c.Name, err)
-			}
-		})
+		cannotCall := func(context.Context, string, string) (net.Conn, error) { return nil, syscall.ENETUNREACH }
+		w.runNode(ctx, c, agent.Config{Self: "other:5000", Dial: cannotCall})
 	},
 	"a new process that cannot call out": func(ctx context.Context, w *world, c member.Config) {
 		beforeDial(&c, func(context.Context, string) error { return syscall.ENETUNREACH })

@@ -9,8 +9,10 @@ import (
 	"time"
 
 	"gossiprpc/gossipnode/agent"
+	"gossiprpc/gossipnode/member"
 	"gossiprpc/gossipnode/member/membertest"
 	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/machine"
 	calls "gossiprpc/internal/wire"
 	"gossiprpc/internal/xmlrpc"
@@ -131,5 +133,55 @@ func TestLateRestartAfterTheClockWasSetBack(t *testing.T) {
 		join(t, n.Config("c:5000", "a:5000"))
 		pass(fail)
 		expect(t, a, "c:5000 returned")
+	})
+}
+
+// Any XML-RPC server can reject a summary as unknown. That must not hide the death of a node outside the library, whatever
+// takes its address, and also if the cluster has further such nodes.
+func TestRejectedSummariesHideNoDeath(t *testing.T) {
+	for _, agree := range []bool{false, true} {
+		for _, others := range []int{0, 2} {
+			synctest.Test(t, func(t *testing.T) {
+				w := &world{Network: membertest.NewNetwork()}
+				all := joinAll(t, w.Network, 2)
+				ctx, stop := context.WithCancel(t.Context())
+				defer w.readers.Wait()
+				defer stop()
+				start := func(ctx context.Context, name string) {
+					c := w.Config(name)
+					w.runNode(ctx, c, agent.Config{Self: gossip.Address(name), Seed: "a:5000", Agree: agree, Dial: c.Dial})
+				}
+				for i := range others {
+					start(ctx, numbered(i))
+				}
+				life, kill := context.WithCancel(ctx)
+				start(life, "old:5000")
+				pass(5 * fail)
+				kill()
+				synctest.Wait()
+				strangers["an XML-RPC server with other methods"](ctx, w, w.Config("old:5000"))
+				pass(bound(5))
+				for _, c := range all {
+					if got := stateOf(c, "old:5000"); got != member.Failed {
+						t.Errorf("agree %t, %d others: %s has the dead node as %v", agree, others, c.Name(), got)
+					}
+				}
+			})
+		}
+	}
+}
+
+// runNode runs a gossip node outside the library until ctx ends.
+func (w *world) runNode(ctx context.Context, at member.Config, c agent.Config) {
+	c.Protocol, c.Timing, c.Aligned, c.Connect = "brr", protocol.LANTiming(), true, true
+	c.Server, c.Logger = xmlrpc.DefaultServerOptions(), slog.New(logs)
+	node, err := agent.New(c)
+	if err != nil {
+		panic(err) // the settings are valid
+	}
+	w.readers.Go(func() {
+		if err := node.Run(ctx, at.Listener); err != nil {
+			w.errorf("%s: %v", c.Self, err)
+		}
 	})
 }

@@ -347,8 +347,7 @@ func (n *Quiet) readSummary(from gossip.Address, s gossip.Summary) {
 	}
 }
 
-// Ended handles the outcome of a call. A running peer that rejects a summary as unsupported counts as having
-// answered, and becomes the listener.
+// Ended handles the outcome of a call. A running peer that rejects a summary as unsupported becomes the listener.
 func (n *Quiet) Ended(ended protocol.Call, outcome protocol.Event) {
 	c, o := n.untrack(ended, outcome)
 	if n.Leaving() {
@@ -378,9 +377,9 @@ func (n *Quiet) Ended(ended protocol.Call, outcome protocol.Event) {
 	if e := n.Peer(c.To); e == nil {
 		n.absentEnded(c, o)
 	} else if o == unsupported {
-		o = dropped // any XML-RPC server may say so, which must not bring a member to life
+		o = dropped // any XML-RPC server may say so, so it is no sign of life
 		if listener := (gossip.DigestEntry{Address: c.To, Generation: e.Entry().Generation}); n.runs(listener) {
-			n.listener, o = listener, answered
+			n.listener = listener
 		}
 	}
 	if n.joining != nil && o == refused {
