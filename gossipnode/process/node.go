@@ -38,7 +38,8 @@ func (c Config) votes() Votes {
 // Node is the protocol state of a node, with the strategy that its settings select.
 type Node struct {
 	*protocol.Node
-	// Voter is nil unless the node votes, and Library unless it does so quietly. Plugin is nil unless the node runs a plug-in detector.
+	// Voter is nil unless the node votes, and Library unless it does so quietly. Plugin is nil unless the node
+	// runs a plug-in detector.
 	Voter   *voting.Voter
 	Library *voting.Quiet
 	Plugin  *adapters.Plugin

@@ -21,7 +21,7 @@ func Request(tb testing.TB, ctx context.Context, method, url string, body io.Rea
 // Do sends a request with the default client. The response's body is closed when the test ends.
 func Do(tb testing.TB, r *http.Request) *http.Response {
 	tb.Helper()
-	answer, err := http.DefaultClient.Do(r) //nolint:bodyclose // closed in the cleanup
+	answer, err := http.DefaultClient.Do(r)
 	if err != nil {
 		tb.Fatal(err)
 	}

@@ -3,10 +3,9 @@
 package adapters
 
 import (
+	"math/rand/v2"
 	"slices"
 	"time"
-
-	"math/rand/v2"
 
 	"gossiprpc/gossipnode/agreement"
 	"gossiprpc/gossipnode/catalog"

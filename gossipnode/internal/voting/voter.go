@@ -3,9 +3,8 @@ package voting
 import (
 	"cmp"
 	"math"
-	"time"
-
 	"math/rand/v2"
+	"time"
 
 	"gossiprpc/gossipnode/agreement"
 	"gossiprpc/gossipnode/catalog"

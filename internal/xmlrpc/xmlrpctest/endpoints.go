@@ -33,7 +33,7 @@ func NewServer(tb testing.TB, methods xmlrpc.Methods, o xmlrpc.ServerOptions) *x
 // Listen returns a listener on a free port of the loopback address. It is closed when the test ends.
 func Listen(tb testing.TB) net.Listener {
 	tb.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
+	l, err := new(net.ListenConfig).Listen(context.Background(), "tcp", "127.0.0.1:0")
 	if err != nil {
 		tb.Fatal(err)
 	}
