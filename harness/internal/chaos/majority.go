@@ -73,9 +73,19 @@ func (t *groundTruth) checkCutOff(s sim.Step, d agreement.Event) {
 		t.fail(smallSideWaits, "%s says: %v", s.Name, d)
 	case d.Kind == agreement.Connected:
 		t.membership.connectedAt = t.world.Elapsed()
-	case d.Kind == agreement.CutOff && t.membership.orderly && t.parameters.Quorum == 0 && !t.otherWasCutOff(s.Name):
+	case d.Kind == agreement.CutOff && t.membership.orderly && t.parameters.Quorum == 0 && !t.otherWasCutOff(s.Name) &&
+		!t.awaitsUnjudged(s):
 		t.fail(joinsConnected, "%s says: %v", s.Name, d)
 	}
+}
+
+// awaitsUnjudged reports whether a node knows the name of a crashed one that nobody has declared failed. A new process
+// counts such a name, so the cluster is not healthy yet.
+func (t *groundTruth) awaitsUnjudged(s sim.Step) bool {
+	return slices.ContainsFunc(t.nodes, func(name string) bool {
+		return !t.world.Running(name) && !t.membership.everLeft[name] && s.Node.Knows(t.world.Address(name)) &&
+			!slices.ContainsFunc(t.nodes, func(judge string) bool { return t.declared[pair(judge, name)] > t.died[name] })
+	})
 }
 
 // otherWasCutOff reports whether another node is cut off, or has just been. A new node then waits with it.
