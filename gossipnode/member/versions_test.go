@@ -1,9 +1,11 @@
 package member_test
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"log/slog"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -14,6 +16,7 @@ import (
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/machine"
+	"gossiprpc/internal/needs"
 	calls "gossiprpc/internal/wire"
 	"gossiprpc/internal/xmlrpc"
 )
@@ -136,34 +139,42 @@ func TestLateRestartAfterTheClockWasSetBack(t *testing.T) {
 	})
 }
 
-// Any XML-RPC server can reject a summary as unknown. That must not hide the death of a node outside the library, whatever
-// takes its address, and also if the cluster has further such nodes.
-func TestRejectedSummariesHideNoDeath(t *testing.T) {
-	for _, agree := range []bool{false, true} {
-		for _, others := range []int{0, 2} {
+// A node outside the library has no identity. Its death must not stay hidden, whatever takes its address, and also if the
+// cluster has further such nodes, without a vote.
+func TestStrangerAtTheAddressOfANodeOutsideTheLibrary(t *testing.T) {
+	needs.Seconds(t)
+	for _, name := range strangerNames {
+		if strings.Contains(name, "new process") { // that is the node's restart
+			continue
+		}
+		for i := range 4 {
+			agree, others := i%2 == 0, i/2*2
 			synctest.Test(t, func(t *testing.T) {
 				w := &world{Network: membertest.NewNetwork()}
 				all := joinAll(t, w.Network, 2)
 				ctx, stop := context.WithCancel(t.Context())
 				defer w.readers.Wait()
 				defer stop()
-				start := func(ctx context.Context, name string) {
+				start := func(ctx context.Context, name string, agree bool) {
 					c := w.Config(name)
 					w.runNode(ctx, c, agent.Config{Self: gossip.Address(name), Seed: "a:5000", Agree: agree, Dial: c.Dial})
 				}
 				for i := range others {
-					start(ctx, numbered(i))
+					start(ctx, numbered(i), false)
 				}
 				life, kill := context.WithCancel(ctx)
-				start(life, "old:5000")
+				start(life, "old:5000", agree)
 				pass(5 * fail)
 				kill()
 				synctest.Wait()
-				strangers["an XML-RPC server with other methods"](ctx, w, w.Config("old:5000"))
-				pass(bound(5))
+				strangers[name](ctx, w, w.Config("old:5000"))
+				// These answer as the dead node did.
+				if pass(bound(5)); name == "a node outside the library" || strings.Contains(name, "accepts every call") {
+					pass(30 * fail)
+				}
 				for _, c := range all {
 					if got := stateOf(c, "old:5000"); got != member.Failed {
-						t.Errorf("agree %t, %d others: %s has the dead node as %v", agree, others, c.Name(), got)
+						t.Errorf("%s, agree %t, %d others: %s has the dead node as %v", name, agree, others, c.Name(), got)
 					}
 				}
 			})
@@ -171,9 +182,37 @@ func TestRejectedSummariesHideNoDeath(t *testing.T) {
 	}
 }
 
+// The heartbeats of such nodes take longer to arrive than the library's timeouts.
+func TestNodesWithTheOriginalsIntervalsStayAlive(t *testing.T) {
+	needs.Seconds(t)
+	for _, name := range protocol.Names() {
+		synctest.Test(t, func(t *testing.T) {
+			w := &world{Network: membertest.NewNetwork()}
+			a := joinAll(t, w.Network, 1)[0]
+			ctx, stop := context.WithCancel(t.Context())
+			defer w.readers.Wait()
+			defer stop()
+			for i := range 5 {
+				c := w.Config(numbered(i))
+				w.runNode(ctx, c, agent.Config{
+					Self: gossip.Address(c.Name), Seed: "a:5000", Protocol: name, Timing: protocol.DefaultTiming(), Dial: c.Dial,
+				})
+			}
+			for range 200 {
+				pass(fail)
+				for i := range 5 {
+					if stateOf(a, numbered(i)) == member.Failed {
+						t.Fatalf("%s: %s is declared failed", name, numbered(i))
+					}
+				}
+			}
+		})
+	}
+}
+
 // runNode runs a gossip node outside the library until ctx ends.
 func (w *world) runNode(ctx context.Context, at member.Config, c agent.Config) {
-	c.Protocol, c.Timing, c.Aligned, c.Connect = "brr", protocol.LANTiming(), true, true
+	c.Protocol, c.Timing, c.Aligned, c.Connect = cmp.Or(c.Protocol, "brr"), c.Timing.Or(protocol.LANTiming()), true, true
 	c.Server, c.Logger = xmlrpc.DefaultServerOptions(), slog.New(logs)
 	node, err := agent.New(c)
 	if err != nil {
