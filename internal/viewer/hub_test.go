@@ -12,11 +12,10 @@ import (
 	"testing/synctest"
 	"time"
 
-	"gossiprpc/internal/viewer"
-
 	"go.uber.org/goleak"
 
 	"gossiprpc/internal/testhttp"
+	"gossiprpc/internal/viewer"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -285,6 +284,7 @@ func TestAnotherRunBegins(t *testing.T) {
 	early.next()
 	begin(hub)
 	hub.Put(time.Second, viewer.Beat{})
+	await(t, hub, time.Second) // or the late viewer may still get the first run
 	for _, v := range []*watcher{early, watch(t, server, "", "")} {
 		if m := v.next(); !strings.Contains(m.data, `"k":"run"`) {
 			t.Errorf("sent %s, want run", m.data)

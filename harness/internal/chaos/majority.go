@@ -9,6 +9,7 @@ import (
 	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/harness/internal/script/timeline"
 	"gossiprpc/harness/sim"
+	"gossiprpc/internal/gossip"
 )
 
 // The names of the invariants that this file checks. They apply to voting nodes without a monitor.
@@ -74,17 +75,20 @@ func (t *groundTruth) checkCutOff(s sim.Step, d agreement.Event) {
 	case d.Kind == agreement.Connected:
 		t.membership.connectedAt = t.world.Elapsed()
 	case d.Kind == agreement.CutOff && t.membership.orderly && t.parameters.Quorum == 0 && !t.otherWasCutOff(s.Name) &&
-		!t.awaitsUnjudged(s):
+		!t.awaitsTheDead(d):
 		t.fail(joinsConnected, "%s says: %v", s.Name, d)
 	}
 }
 
-// awaitsUnjudged reports whether a node knows the name of a crashed one that nobody has declared failed. A new process
-// counts such a name, so the cluster is not healthy yet.
-func (t *groundTruth) awaitsUnjudged(s sim.Step) bool {
-	return slices.ContainsFunc(t.nodes, func(name string) bool {
-		return !t.world.Running(name) && !t.membership.everLeft[name] && s.Node.Knows(t.world.Address(name)) &&
-			!slices.ContainsFunc(t.nodes, func(judge string) bool { return t.declared[pair(judge, name)] > t.died[name] })
+// awaitsTheDead reports whether a node that has become cut off may still count a crashed one, as rule 2 says. That is so
+// if nobody has declared it failed, or if the cluster has lacked a majority since the crash. A process that starts
+// meanwhile is told to wait for it, and may miss the later verdicts.
+func (t *groundTruth) awaitsTheDead(d agreement.Event) bool {
+	return slices.ContainsFunc(d.Others, func(a gossip.Address) bool {
+		name, regained := a.Name(), t.membership.connectedAt
+		judged := slices.ContainsFunc(t.nodes, func(judge string) bool { return t.declared[pair(judge, name)] > t.died[name] })
+		return !t.world.Running(name) && !t.membership.everLeft[name] &&
+			(!judged || regained > t.died[name] && t.world.Elapsed()-regained < t.majorityWait())
 	})
 }
 
