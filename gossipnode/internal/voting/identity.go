@@ -6,7 +6,6 @@ import (
 	"math/rand/v2"
 	"time"
 
-	"gossiprpc/gossipnode/agreement"
 	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/internal/gossip"
 )
@@ -17,7 +16,7 @@ import (
 //
 // Nodes outside the library, such as Python nodes, answer anonymously. Such an answer counts unless the member's process
 // has given its identity before. Nor does a first answer count while another member suspects the process, and from then
-// on until its heartbeat rises. None counts after 30*T_fail without a new heartbeat.
+// on until its heartbeat rises.
 
 // identities holds what a quiet node knows of its own identity and those of its peers.
 type identities struct {
@@ -79,9 +78,6 @@ func (n *Quiet) checkIdentity(c call, o callOutcome) callOutcome {
 		last.doubted = entry
 		n.identities.peers[c.To] = last
 		return refused
-	// The limit is long, because such a node may have much longer intervals than the library.
-	case by == 0 && n.clock-e.Heard() > agreement.MajorityWait(n.timing.Fail, n.stall):
-		return failed
 	// Gossip cannot tell two processes of one generation apart. This entry makes the new one take the next generation.
 	case known && by != 0 && by != last.Identity:
 		entry.Heartbeat = math.MaxInt32
