@@ -32,8 +32,9 @@ func (q requirements) deaths() int { return min(max(1, q.Nodes/8), 4) }
 
 // series returns the runs of a candidate. Run i of each candidate has the same seed.
 func (q requirements) series(c Candidate, loss float64, runs int, calm time.Duration) *trial.Series {
-	t := trial.Trial{Loss: loss, ServersLoss: loss, Delay: q.Delay, Calm: calm, Deaths: q.deaths(), Power: q.power}
-	t.ClusterSpec = c.cluster()
+	t := trial.Trial{
+		ClusterSpec: c.cluster(), Loss: loss, ServersLoss: loss, Delay: q.Delay, Calm: calm, Deaths: q.deaths(), Power: q.power,
+	}
 	t.Nodes, t.Seed = q.Nodes, q.seed
 	// Phi gets quicker as it learns, and the advice must also hold for a young cluster.
 	t.Warm = t.WarmUp() - t.Memory(q.Nodes) + t.Memory(2)

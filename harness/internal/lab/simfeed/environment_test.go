@@ -1,0 +1,3 @@
+package simfeed
+
+import _ "gossiprpc/internal/needs" // hides the settings that the user has exported
