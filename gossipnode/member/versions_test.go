@@ -144,8 +144,8 @@ func TestLateRestartAfterTheClockWasSetBack(t *testing.T) {
 func TestStrangerAtTheAddressOfANodeOutsideTheLibrary(t *testing.T) {
 	needs.Seconds(t)
 	for _, name := range strangerNames {
-		// The first is the node's restart. The others answer just as the dead node did: see ARCHITECTURE.md, "Known limits".
-		if strings.Contains(name, "new process") || name == "a node outside the library" || strings.Contains(name, "every call") {
+		// The first is the node's restart. The other answers just as the dead node did: see ARCHITECTURE.md, "Known limits".
+		if strings.Contains(name, "new process") || strings.Contains(name, "every call") {
 			continue
 		}
 		for i := range 4 {

@@ -39,7 +39,7 @@ type libraryState struct {
 // refuseAsMember refuses a message to the name to if an answer would mislead its sender. It reports whether it did so.
 func (p *Machine) refuseAsMember(to gossip.Address, m machine.Message) bool {
 	switch {
-	case to != p.config.Self && p.meansAnother(to):
+	case to != p.config.Self && p.meansAnother(to, m.From):
 		p.emit(machine.Reply{Fault: leadsTo(to, string(p.config.Self))})
 	// Refuse the call, so that a peer that is also leaving goes on to tell a node that stays.
 	case p.leaving && p.isVoter() && p.node.Understands(m.Message):
@@ -66,10 +66,11 @@ func isMemberRefusal(err *machine.CallError) bool {
 	return err.Fault && (strings.Contains(err.Text, otherNode) || strings.Contains(err.Text, isLeaving))
 }
 
-// meansAnother reports whether a name is that of another node, whose sign of life an answer would be. An unknown name
-// is taken for an alias of this node.
-func (p *Machine) meansAnother(to gossip.Address) bool {
-	return p.node.Knows(to) && (p.votes != NoVotes || p.node.Protocol().Decides())
+// meansAnother reports whether a name is that of another node, whose sign of life an answer would be to the caller. An
+// unknown name is taken for an alias of this node.
+func (p *Machine) meansAnother(to, caller gossip.Address) bool {
+	return p.node.Knows(to) &&
+		(p.votes != NoVotes || p.node.Protocol().Decides() || p.node.AppVersion(caller) == gossip.AppVersionDeciding)
 }
 
 // isStrayCallBack reports whether a message is a call back to another name. It does not show that this node can be
