@@ -13,6 +13,7 @@ import (
 	"gossiprpc/internal/consensus"
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/machine"
+	"gossiprpc/internal/needs"
 )
 
 // siege is a cluster that receives messages from a stranger. It counts how often the monitor
@@ -108,6 +109,32 @@ func TestInventedNamesCauseNoVerdict(t *testing.T) {
 						t.Errorf("%d wrong verdicts", b.wrong)
 					}
 				})
+			}
+		}
+	}
+}
+
+// A node that cannot call the monitor depends on its peers' reports. So its rounds must reach a peer, however many
+// names it has that have never given a sign of life.
+func TestSilentNamesDoNotHideANode(t *testing.T) {
+	for source, tell := range map[string]func(*siege, []gossip.Address){
+		"provider": func(b *siege, names []gossip.Address) {
+			for _, g := range names {
+				b.Tell(harness.Provider, machine.Join{Node: g})
+			}
+		},
+		"gossip": func(b *siege, names []gossip.Address) {
+			b.Tell("node4", machine.Message{From: b.Address("node1"), Message: gossip.Gossip{Digest: b.digest(names)}})
+		},
+	} {
+		for _, s := range protocol.All() {
+			for seed := range needs.BySize[uint64](1, 10) {
+				b := besiege(t, s, 4, seed+1)
+				tell(b, b.Ghosts(200))
+				b.Cut("node4", harness.Monitor)
+				if b.Run(time.Minute); b.wrong > 0 {
+					t.Errorf("names from %s, %s, seed %d: %d wrong verdicts", source, s.Name, seed+1, b.wrong)
+				}
 			}
 		}
 	}

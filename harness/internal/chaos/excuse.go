@@ -17,11 +17,9 @@ const (
 	OnlyGossiped scenario.Excuse = "under random, the node and another one were cut off from the monitor"
 	NewsLost     scenario.Excuse = "under random, the node was cut off from the monitor and another one restarted"
 	NewsErased   scenario.Excuse = "under random, the node was cut off from the monitor and another one was forgotten"
-	RingFlooded  scenario.Excuse = "the node was cut off from the monitor just after the provider had listed many " +
-		"silent names"
-	WasSlow    scenario.Excuse = "the node itself was slow"
-	PeersLossy scenario.Excuse = "messages between nodes were lost or late"
-	LinksLossy scenario.Excuse = "all heartbeats of the node were lost or late for T_fail"
+	WasSlow      scenario.Excuse = "the node itself was slow"
+	PeersLossy   scenario.Excuse = "messages between nodes were lost or late"
+	LinksLossy   scenario.Excuse = "all heartbeats of the node were lost or late for T_fail"
 
 	reportsLost scenario.Excuse = "the node was cut off from the monitor, and its observers' reports were lost or late"
 )
@@ -46,9 +44,8 @@ const (
 	missedFrom                    // the first of an unbroken row of such heartbeats
 	missedAll                     // that row spans T_fail
 
-	// These affect the whole cluster, whose name is "".
+	// This affects the whole cluster, whose name is "".
 	peersLossy // see severe
-	flooded    // the provider has listed silent names, or a node has just fetched them
 )
 
 type affectedNode struct {
@@ -133,7 +130,6 @@ func (l *faultEffectLog) update() {
 		return // nodes that have not started yet are not down
 	}
 	l.note(peersLossy, "", severe(l.world.Peers()))
-	l.note(flooded, "", false)
 	side, cutPeers := l.state.Side, l.updateLinks()
 	servers := l.runs(harness.Monitor) && l.runs(harness.Provider) && !l.serversLossy()
 	for _, n := range l.nodes {
@@ -200,8 +196,6 @@ func (l *faultEffectLog) excuse(node string) scenario.Excuse {
 		return NewsLost
 	case another(erased, l.parameters.Timing.Fail):
 		return NewsErased
-	case l.lately(flooded, ""):
-		return RingFlooded
 	}
 	return ""
 }

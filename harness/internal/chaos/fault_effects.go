@@ -67,11 +67,8 @@ func (l *faultEffectLog) steady() time.Duration { return l.world.Elapsed() - l.a
 
 // apply notes an action that has changed the cluster.
 func (l *faultEffectLog) apply(a timeline.Action) {
-	switch a.Verb {
-	case timeline.Partition, timeline.Reunite, timeline.Heal:
+	if a.Verb == timeline.Partition || a.Verb == timeline.Reunite || a.Verb == timeline.Heal {
 		l.splits = append(l.splits, partitionState{l.state, l.world.Elapsed()})
-	case timeline.Ghosts:
-		l.note(flooded, "", true)
 	}
 	l.state.Apply(a)
 	l.nodes = l.state.Nodes

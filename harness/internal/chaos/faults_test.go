@@ -56,7 +56,7 @@ func TestWhoIsExcused(t *testing.T) {
 		"cut node1 monitor; restart node2":                NewsLost,
 		"cut node1 monitor; menu forget node2":            NewsErased,
 		"cut node1 monitor; kill node2":                   "",
-		"cut node1 monitor; ghosts 50":                    RingFlooded,
+		"cut node1 monitor; ghosts 50":                    "",
 		"cut node1 monitor; loss 0.5":                     PeersLossy,
 		"restart node1":                                   scenario.WasDown,
 		"restart node1; sleep 11s":                        "",

@@ -42,7 +42,6 @@ type groundTruth struct {
 	heard     map[string]bool          // nodes that the monitor has heard since it started
 	forgotten map[string]bool          // nodes that the monitor was told to forget
 	died      map[string]time.Duration // when a process last ended
-	fetched   map[string]bool          // nodes that have fetched silent names from the provider
 
 	// standing holds the nodes that have been down since before their verdicts.
 	standing map[string]standingVerdict
@@ -69,7 +68,7 @@ func newGroundTruth(w *sim.World, patience Patience) *groundTruth {
 	t := &groundTruth{
 		faultEffectLog: newFaultEffectLog(w, patience), auditors: map[string]*nodeInvariantChecker{}, heard: map[string]bool{},
 		forgotten: map[string]bool{}, died: map[string]time.Duration{}, excused: map[scenario.Excuse]int{},
-		fetched: map[string]bool{}, standing: map[string]standingVerdict{}, heardToTheEnd: map[string]bool{},
+		standing: map[string]standingVerdict{}, heardToTheEnd: map[string]bool{},
 		membership: membershipLog{left: map[string]bool{}, everLeft: map[string]bool{}, unheard: map[string]bool{}},
 		ready:      map[string]bool{},
 	}
@@ -122,10 +121,6 @@ func (t *groundTruth) step(s sim.Step) {
 	gossips := !t.world.Config().Alone()
 	if gossips {
 		t.audit(s)
-	}
-	if m, ok := s.Event.(protocol.Members); ok && !t.fetched[s.Name] && len(m.List) > len(t.nodes) {
-		t.fetched[s.Name] = true
-		t.last[affectedNode{flooded, ""}] = t.world.Elapsed()
 	}
 	for _, effect := range s.Effects {
 		switch e := effect.(type) {

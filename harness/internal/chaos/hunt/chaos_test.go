@@ -126,14 +126,19 @@ func TestDeafMonitorAgain(t *testing.T) {
 
 // In these seeds a node loses the monitor while no observer can report it. ARCHITECTURE.md lists these limits.
 func TestKnownLimitsAreExcused(t *testing.T) {
-	for seed, why := range map[uint64]scenario.Excuse{
-		78865: chaos.OnlyGossiped,
-		26282: chaos.RingFlooded, 28832: chaos.RingFlooded, 85082: chaos.RingFlooded,
-		132423707: chaos.RingFlooded, 300014147: chaos.NewsErased,
-	} {
+	for seed, why := range map[uint64]scenario.Excuse{78865: chaos.OnlyGossiped, 300014147: chaos.NewsErased} {
+		if o := runDraft(t, Draw(seed)); o.Failure != nil || len(o.Excused) != 1 || o.Excused[why] == 0 {
+			t.Errorf("seed %d: %v, excused: %v", seed, o.Failure, o.Excused)
+		}
+	}
+}
+
+// In these seeds a node loses the monitor just after the provider has listed many silent names.
+func TestSilentNamesNeedNoExcuse(t *testing.T) {
+	for _, seed := range []uint64{26282, 28832, 85082, 132423707} {
 		d := Draw(seed)
 		d.Agree = seed == 85082
-		if o := runDraft(t, d); o.Failure != nil || len(o.Excused) != 1 || o.Excused[why] == 0 {
+		if o := runDraft(t, d); o.Failure != nil || len(o.Excused) > 0 {
 			t.Errorf("seed %d: %v, excused: %v", seed, o.Failure, o.Excused)
 		}
 	}
