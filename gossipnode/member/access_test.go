@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -92,6 +93,9 @@ func TestAPodWithOtherCredentialsIsNotReady(t *testing.T) {
 		for ofPod := range kinds {
 			for _, throughService := range []bool{false, true} {
 				t.Run(fmt.Sprintf("seed: %s; pod: %s; service: %v", ofSeed, ofPod, throughService), func(t *testing.T) {
+					if strings.Contains(ofSeed+ofPod, "CA") {
+						needs.Seconds(t) // thousands of handshakes
+					}
 					synctest.Test(t, func(t *testing.T) {
 						n := membertest.NewNetwork()
 						seed, c := n.Config("a:5000"), n.Config("b:5000", "a:5000")

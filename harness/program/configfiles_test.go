@@ -13,6 +13,7 @@ import (
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/internal/command"
 	"gossiprpc/internal/config"
+	"gossiprpc/internal/needs"
 )
 
 // edited runs a command line beside config_files with one or two files.
@@ -66,6 +67,7 @@ func TestBrokenConfigFiles(t *testing.T) {
 }
 
 func TestEditsAreObeyedOrNamed(t *testing.T) {
+	needs.Seconds(t)
 	const text = `{"host":"localhost","port":8001,"log_level":"debug","web":":8080","key":"secret","fial":"30s"}`
 	for backend, obeyed := range map[string]string{"local": "log_level web", "docker": "log_level", "sim": ""} {
 		r := edited(t, "scenario --backend="+backend+" "+script(t, "4 rr"), text, `{"port":"9000.0"}`)

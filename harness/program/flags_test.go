@@ -116,6 +116,7 @@ func longSimulation(tb testing.TB) {
 // TestEveryFlag adds each flag of each command to some command lines. The flag must change the clusters or the
 // results, or get an error that names it as it was typed.
 func TestEveryFlag(t *testing.T) {
+	needs.Seconds(t)
 	all := flagsByCommand()
 	for command, flags := range all {
 		played := slices.ContainsFunc(lines, func(l line) bool { return l.command == command })

@@ -12,11 +12,13 @@ import (
 	"github.com/alecthomas/kong"
 
 	"gossiprpc/harness/internal/detectors"
+	"gossiprpc/internal/needs"
 )
 
 // TestHelpListsTheAcceptedProtocols gives each protocol to each command that takes one. The commands are
 // interrupted from the start, so they end after they have checked their arguments.
 func TestHelpListsTheAcceptedProtocols(t *testing.T) {
+	needs.Seconds(t)
 	t.Chdir(t.TempDir())
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()

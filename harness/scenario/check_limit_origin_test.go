@@ -64,6 +64,7 @@ func TestAnEpisodePassesWithEachDetector(t *testing.T) {
 
 // The faults of other episodes overlap with the death of node6, and the check may come at any point among them.
 func TestADeathThatPassesItsCheckIsNotMissed(t *testing.T) {
+	needs.Seconds(t)
 	needs.NoRaceDetector(t)
 	count, passed := needs.BySize(2*len(scriptgen.Detectors), 1000), 0
 	for i := range count {

@@ -7,9 +7,11 @@ import (
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/simtest"
 	"gossiprpc/harness/scenario"
+	"gossiprpc/internal/needs"
 )
 
 func TestScriptsKnowTheWaitForAMajority(t *testing.T) {
+	needs.Seconds(t)
 	const gradual = "pause node1; kill node4 node5; await dead node4 node5; kill node6; await dead node6; " +
 		"kill node3; await dead node3; sleep 2m; resume node1; "
 	for name, c := range map[string]struct{ option, lines, fails string }{

@@ -10,6 +10,7 @@ import (
 	"gossiprpc/harness/internal/simtest"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/sim"
+	"gossiprpc/internal/needs"
 )
 
 // simulated runs lines, which are separated by "; ", on four nodes in virtual time.
@@ -154,6 +155,7 @@ func TestALongStartHidesNoLateVerdict(t *testing.T) {
 
 // A process that first reaches the monitor after a verdict may be older than the verdict. Its peers have reported it.
 func TestALateRegistrationHidesNoFalseFailure(t *testing.T) {
+	needs.Seconds(t)
 	const failed = "; await dead node3 within 2m; "
 	const verdict = "; partition node3" + failed
 	for away := range 8 {

@@ -11,6 +11,7 @@ import (
 
 	"gossiprpc/harness/internal/simtest"
 	"gossiprpc/harness/scenario"
+	"gossiprpc/internal/needs"
 )
 
 // action is something that a script did to its cluster, with the time on the cluster's clock.
@@ -70,6 +71,7 @@ func inStep(t *testing.T, script string, period time.Duration) []string {
 }
 
 func TestNoShippedScriptActsInStepWithTheRounds(t *testing.T) {
+	needs.Seconds(t)
 	names, texts, err := scenario.Shipped()
 	if err != nil {
 		t.Fatal(err)

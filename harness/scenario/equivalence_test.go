@@ -117,6 +117,7 @@ func TestDeathsOnSeveralLinesEqualThoseOnOne(t *testing.T) {
 }
 
 func TestAPartitionIsTheSameWhicheverSideIsNamed(t *testing.T) {
+	needs.Seconds(t)
 	needs.NoRaceDetector(t)
 	compareSpellings(t, func(d drawer) (plain, other []string) {
 		processes := append(d.nodes(6), harness.Monitor, harness.Provider)
@@ -145,6 +146,7 @@ var (
 )
 
 func TestACommandThatChangesNothingChangesNoResult(t *testing.T) {
+	needs.Seconds(t)
 	needs.NoRaceDetector(t)
 	compareSpellings(t, func(d drawer) (plain, other []string) {
 		c := d.cluster(5) // no episode is about node6
@@ -181,6 +183,7 @@ func TestACommandThatChangesNothingChangesNoResult(t *testing.T) {
 }
 
 func TestLaterCommandsDoNotChangeAResult(t *testing.T) {
+	needs.Seconds(t)
 	needs.NoRaceDetector(t)
 	compareSpellings(t, func(d drawer) (plain, other []string) {
 		start := []string{
@@ -204,6 +207,7 @@ func TestLaterCommandsDoNotChangeAResult(t *testing.T) {
 
 // Later commands may add deaths and false verdicts. The metrics of the earlier ones, and of the calm, must stay.
 func TestLaterCommandsDoNotChangeAMetric(t *testing.T) {
+	needs.Seconds(t)
 	needs.NoRaceDetector(t)
 	count, compared := needs.BySize(len(scriptgen.Detectors), 1000), 0
 	for i := range count {
@@ -322,6 +326,7 @@ func TestALineAfterARestartSeesTheNewProcesses(t *testing.T) {
 
 // A judge that restarts between a death and its verdict must not make the detection time depend on the script's checks.
 func TestTheDetectionTimeIsTheSameWhereverTheCheckStands(t *testing.T) {
+	needs.Seconds(t)
 	needs.NoRaceDetector(t)
 	for i := range needs.BySize(len(scriptgen.Detectors), 500) {
 		seed, c := uint64(i+1), scriptgen.Cluster(i, 6)

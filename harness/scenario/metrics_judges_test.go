@@ -55,6 +55,7 @@ func TestMetricsCountTheJudgesOfAwaitDead(t *testing.T) {
 
 // After a long absence, the other judges have agreed. The one that returns has only a suspicion at first.
 func TestAwaitingADeathDoesNotShortenItsDetection(t *testing.T) {
+	needs.Seconds(t)
 	for _, cluster := range []string{"library", "brr", "swim", "all-to-all"} {
 		for _, absence := range absences {
 			start := fmt.Sprintf("cluster 6 %s monitor=off; allow dead others; await settled; kill node4; %s; sleep 1m; %s; ",
@@ -187,6 +188,7 @@ func TestVerdictsAboutAFaultyNodeCountWhateverItsFault(t *testing.T) {
 // TestNodesOnSeveralLinesAddUp has each command that takes a list of nodes, except partition, which replaces the
 // previous partition. The command is the line with NODES.
 func TestNodesOnSeveralLinesAddUp(t *testing.T) {
+	needs.Seconds(t)
 	const silence = "loss 100% from node2 node3"
 	near := cmpopts.EquateApprox(0.01, 0) // a restart takes some milliseconds
 	for _, script := range []string{

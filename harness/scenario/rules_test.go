@@ -13,6 +13,7 @@ import (
 	"gossiprpc/harness"
 	"gossiprpc/harness/history"
 	"gossiprpc/harness/sim"
+	"gossiprpc/internal/needs"
 )
 
 // This file has examples of the five rules in [Words]. rules_search_test.go looks for scripts that break them.
@@ -440,6 +441,7 @@ func TestVotersFindASilentDeathWithinTheBound(t *testing.T) {
 
 // Two survivors that have declared each other failed, like all the others, call each other within one turn of retries.
 func TestSwimSurvivorsFindEachOtherAmongTheDead(t *testing.T) {
+	needs.Seconds(t)
 	t.Parallel()
 	for seed := range uint64(30) {
 		wantResults(t, seed+1, map[string]string{

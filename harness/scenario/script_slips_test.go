@@ -216,6 +216,7 @@ func (s falseScript) isTrue(t *testing.T, seed uint64, lines []string) (holds bo
 // TestNoSlipPassesInSilence makes one slip in scripts whose last check is false. Each must then fail or be refused,
 // unless the slip has made its check true, or the check is about an earlier test case.
 func TestNoSlipPassesInSilence(t *testing.T) {
+	needs.Seconds(t)
 	t.Parallel()
 	protocols := []string{"random", "rr", "brr", "scrr"}
 	for _, s := range falseScripts {

@@ -41,6 +41,7 @@ func protocols() []protocol.Spec {
 
 // TestScenarios runs all other shipped scripts under all protocols. Except in test:all, the protocols take turns.
 func TestScenarios(t *testing.T) {
+	needs.Seconds(t)
 	scripts, err := scenario.Scenarios.ReadDir("scenarios")
 	if err != nil {
 		t.Fatal(err)
@@ -94,6 +95,7 @@ func TestDeaths(t *testing.T) {
 
 // TestDemoWithFewNodes kills two of the last three nodes, so that the monitor hears only one.
 func TestDemoWithFewNodes(t *testing.T) {
+	needs.Seconds(t)
 	text := simtest.Shipped(t, "demo.txt")
 	for _, p := range protocols() {
 		for seed := range uint64(5) {

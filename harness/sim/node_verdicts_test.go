@@ -6,10 +6,12 @@ import (
 	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/simtest"
+	"gossiprpc/internal/needs"
 )
 
 // TestWithoutMonitor runs the three cases and the demo with the nodes' own verdicts.
 func TestWithoutMonitor(t *testing.T) {
+	needs.Seconds(t)
 	for _, name := range catalog.Choices() {
 		for _, script := range []string{"single.txt", "simultaneous.txt", "revive.txt", "demo.txt"} {
 			text := simtest.Shipped(t, script)

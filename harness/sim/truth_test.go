@@ -8,10 +8,12 @@ import (
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/simtest"
+	"gossiprpc/internal/needs"
 )
 
 // Each of these scripts has a false expectation and must fail with the given reason.
 func TestScriptsThatMustFail(t *testing.T) {
+	needs.Seconds(t)
 	const eight = "cluster 8 $PROTOCOL\nawait joined\nsleep 30s\n"
 	for _, c := range []struct{ name, script, reason string }{
 		{

@@ -64,6 +64,7 @@ const (
 )
 
 func TestBrokenProgramsFail(t *testing.T) {
+	needs.Seconds(t)
 	needs.NoRaceDetector(t)
 	twice := func(b []byte) []byte { return bytes.Repeat(b, 2) }
 	for _, c := range []struct {
@@ -174,6 +175,7 @@ func TestSoundProgramsPass(t *testing.T) {
 }
 
 func TestOtherSettingsPass(t *testing.T) {
+	needs.Seconds(t)
 	needs.NoRaceDetector(t)
 	for name, change := range map[string]func(*scenario.Options){
 		"usual":       func(*scenario.Options) {},

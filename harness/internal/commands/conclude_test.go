@@ -10,6 +10,7 @@ import (
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/commands/settings"
 	"gossiprpc/harness/scenario"
+	"gossiprpc/internal/needs"
 	"gossiprpc/internal/testfile"
 )
 
@@ -42,6 +43,7 @@ func inNewFolder(t *testing.T) {
 // TestReadAtAGlance checks that all lines of the test cases fit 80 columns and have no words of the implementation,
 // and that the runs end with the case, the expectation, the judge and the result.
 func TestReadAtAGlance(t *testing.T) {
+	needs.Seconds(t)
 	inNewFolder(t)
 	jargon := regexp.MustCompile(`digest|handshake|as printed|arrival|begun|verdict|menu:|B/s`)
 	for _, c := range [][2]string{

@@ -21,6 +21,7 @@ func field(text, pattern string, args ...any) string {
 }
 
 func TestWhyAgreesWithAtIfReportsAreLost(t *testing.T) {
+	needs.Seconds(t)
 	needs.NoRaceDetector(t)
 	const script = "cluster 8 brr; network servers lose 5%; await settled; kill node4; await dead node4 within 2m"
 	heldBack, first := 0, needs.BySize(44, 0)

@@ -89,6 +89,7 @@ func TestLongRoundRests(t *testing.T) {
 // When a round tried only four targets, survivors were declared failed. With 32 nodes, this
 // happened under scrr in every run with 8 silent neighbours, and under rr in most runs with 16.
 func TestSilentDeaths(t *testing.T) {
+	needs.Seconds(t)
 	for _, s := range protocol.All() {
 		for _, c := range []struct {
 			nodes, deaths int

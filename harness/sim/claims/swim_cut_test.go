@@ -11,12 +11,14 @@ import (
 	"gossiprpc/harness/internal/simtest"
 	"gossiprpc/harness/sim"
 	"gossiprpc/internal/gossip"
+	"gossiprpc/internal/needs"
 )
 
 // TestSwimMeetsAgain cuts a cluster in two for ten minutes, without a provider. Each half declares the other
 // one dead. After the cut all nodes must clear each other within two T_fail, and the search for the other half
 // must add less than a tenth to the messages.
 func TestSwimMeetsAgain(t *testing.T) {
+	needs.Seconds(t)
 	spec, _ := catalog.ByName("swim")
 	for _, n := range []int{8, 32} {
 		var longest time.Duration

@@ -118,6 +118,7 @@ func TestSwimListsAreRare(t *testing.T) {
 
 // After a long partition, no node of the larger side may declare another one of that side failed.
 func TestSwimSidesKeepTheirMembers(t *testing.T) {
+	needs.Seconds(t)
 	for _, variant := range []string{"swim", "swim+2002"} {
 		for _, split := range []struct{ nodes, away int }{{8, 1}, {8, 3}, {8, 4}, {24, 2}} {
 			for seed := range uint64(7) {
@@ -146,6 +147,7 @@ func TestSwimSidesKeepTheirMembers(t *testing.T) {
 
 // A new process takes over the verdicts of its side, however its earlier one has ended.
 func TestSwimDoubtsAMemberThatReturnsFromTheOtherSide(t *testing.T) {
+	needs.Seconds(t)
 	for _, how := range []string{"kill", "leave"} {
 		for seed := range uint64(60) {
 			c, away := joinedSwim(t, "swim", 6, seed), []string{"node5", "node6"}

@@ -9,6 +9,7 @@ import (
 	"gossiprpc/gossipnode/agreement"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/sim"
+	"gossiprpc/internal/needs"
 )
 
 // wantNoFailure fails the test if a node has been declared failed.
@@ -54,6 +55,7 @@ func (c *swimCluster) reviveWithClock(by time.Duration) {
 
 // A new process must count as running, and its own end must get the right verdict.
 func TestSwimFollowsANewProcess(t *testing.T) {
+	needs.Seconds(t)
 	for name, restart := range swimRestarts {
 		for _, end := range []agreement.Status{agreement.Dead, agreement.Gone} {
 			t.Run(fmt.Sprintf("%s, then %s", name, end), func(t *testing.T) {
@@ -80,6 +82,7 @@ func TestSwimFollowsANewProcess(t *testing.T) {
 
 // A node that leaves is not declared failed, whether it has long joined or its seeds have not answered yet.
 func TestSwimDepartureIsNoFailure(t *testing.T) {
+	needs.Seconds(t)
 	for _, nodes := range []int{3, 16} {
 		for _, age := range []time.Duration{0, time.Millisecond, 3 * time.Millisecond, time.Second, 30 * time.Second} {
 			for seed := range uint64(10) {

@@ -56,6 +56,7 @@ func options(t *testing.T, b *Backend) scenario.Options {
 // TestScenario tests what only real processes can show: a Ctrl-C, a restart on the same port, a
 // paused process, and the monitor's menu and files.
 func TestScenario(t *testing.T) {
+	needs.Seconds(t)
 	if runtime.GOOS == "windows" {
 		t.Skip("no signals there")
 	}

@@ -40,6 +40,7 @@ func TestHuntAlone(t *testing.T) { hunt(t, *first+39, chaos.Detector{Judges: har
 
 // TestHuntAllDetectors runs some seeds with each other detector that the project ships.
 func TestHuntAllDetectors(t *testing.T) {
+	needs.Seconds(t)
 	hunt(t, *first+19, chaos.Detector{Suspicion: detector.Settings{Rule: detector.Phi, Threshold: 2}})
 	for _, name := range []string{"library", "swim", "all-to-all", "classic"} {
 		t.Run(name, func(t *testing.T) { hunt(t, *first+19, chaos.Detector{Protocol: name}) })
@@ -92,6 +93,7 @@ func runDraft(t *testing.T, d Draft) chaos.Outcome {
 
 // TestAgreedAgain checks the verdicts of voting nodes whose news of each other is late or incomplete.
 func TestAgreedAgain(t *testing.T) {
+	needs.Seconds(t)
 	for seed, why := range map[uint64]string{
 		1063: "a node joins a minority, which then is none",
 		1150: "names in the ring that nobody has heard of slow the news down",
@@ -237,6 +239,7 @@ func TestPlansHaveALimitedSize(t *testing.T) {
 
 // TestRepeatable checks that the same plan gives the same steps at the same instants.
 func TestRepeatable(t *testing.T) {
+	needs.Seconds(t)
 	trace := func(plan chaos.Plan) uint64 {
 		p, err := chaos.Start(plan.Setup, plan.Patience)
 		if err != nil {

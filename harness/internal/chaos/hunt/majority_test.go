@@ -232,6 +232,7 @@ func TestANodeWhoseOwnCallsFailKeepsWaiting(t *testing.T) {
 }
 
 func TestANodeThatNobodyCanCallSaysSo(t *testing.T) {
+	needs.Seconds(t)
 	withVoters(t, 8, 0, func(c votingCluster) {
 		c.do("calls others node5 drop; wait 10")
 		c.areCutOff(nodes(5, 5), true)

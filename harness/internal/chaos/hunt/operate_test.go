@@ -47,6 +47,7 @@ func TestOperation(t *testing.T) {
 // In the fifth, a held member makes its side one half. In the sixth, a last survivor must find a node among many failed
 // ones. In the seventh, the last process of a small side that has heard from the large one restarts.
 func TestLibraryAgain(t *testing.T) {
+	needs.Seconds(t)
 	for _, seed := range []uint64{5000569, 8000531, 8010843, 9119912, 8110082, 9102566, 9100035} {
 		d := DrawFor(seed, chaos.Detector{Protocol: "library"})
 		d.Quorum = 0

@@ -64,6 +64,7 @@ func TestKnownLimitIsExcused(t *testing.T) {
 
 // After a partition into single nodes, the first nodes that meet again must not declare the others failed.
 func TestManySidesNeedNoExcuse(t *testing.T) {
+	needs.Seconds(t)
 	for _, name := range []string{"rr", "library"} {
 		for seed := range uint64(20) {
 			outline := Outline{name, 3, []Step{{Soon, Join, 0}, {Next, CutOff, All}, {Late, Heal, 0}}}
@@ -87,6 +88,7 @@ func TestLibrary(t *testing.T) {
 
 // A bad link does not excuse a member that the others agree on. Calls in vain to it would not count for the verdict.
 func TestADeafMemberDiesAndAnotherJoins(t *testing.T) {
+	needs.Seconds(t)
 	library, played := chaos.Detector{Protocol: "library"}, 0
 	for _, o := range (Scope{Detector: library, Nodes: []int{2}, Steps: 3}).outlines() {
 		if !strings.Contains(o.String(), "at once deaf A, next crash A") {

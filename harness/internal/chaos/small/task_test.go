@@ -14,6 +14,7 @@ import (
 
 // TestSmallWorlds runs a part of chaos:small: all plans of one step, or in test:all of two steps.
 func TestSmallWorlds(t *testing.T) {
+	needs.Seconds(t)
 	var out strings.Builder
 	o := Scope{
 		Nodes: needs.BySize([]int{1, 2, 3}, []int{1, 2, 3, 4}), Steps: needs.BySize(1, 2), Seed: 1,

@@ -51,6 +51,7 @@ func TestAModuleNeedsALicence(t *testing.T) {
 }
 
 func TestThisModulesLicences(t *testing.T) {
+	needs.Seconds(t)
 	needs.Source(t)
 	modules, err := Modules(t.Context(), "../../../..", "./monitor", "./provider", "./gossipnode")
 	if err != nil {

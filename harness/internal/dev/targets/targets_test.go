@@ -228,6 +228,7 @@ func TestOnlyCIInsistsOnTheRaceDetector(t *testing.T) {
 
 // TestSuites checks which packages get the race detector.
 func TestSuites(t *testing.T) {
+	needs.Seconds(t)
 	needs.Source(t)
 	t.Chdir("../../../..")
 	parts, err := newSuites(t.Context())

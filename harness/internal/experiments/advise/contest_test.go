@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"gossiprpc/harness/internal/support/terminal"
+	"gossiprpc/internal/needs"
 )
 
 func newContest() *contest {
@@ -19,6 +20,7 @@ func never(prediction) bool { return false }
 
 // TestASlowLoserGetsAnotherTry gives the library intervals that miss the wish. With shorter ones it is the cheapest.
 func TestASlowLoserGetsAnotherTry(t *testing.T) {
+	needs.Seconds(t)
 	c := newContest()
 	for _, candidate := range []Candidate{kinds(4, false)[0], c.tuned(candidateNamed(t, "library"), 12*time.Second, 10)} {
 		if err := c.enter(t.Context(), candidate); err != nil {

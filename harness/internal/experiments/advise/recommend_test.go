@@ -13,6 +13,7 @@ import (
 	"gossiprpc/harness/internal/commands/settings"
 	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/harness/internal/trial"
+	"gossiprpc/internal/needs"
 )
 
 func TestRead(t *testing.T) {
@@ -181,6 +182,7 @@ func TestStallOfSwimGrowsWithTheCluster(t *testing.T) {
 
 // TestPartial ends the work later and later, until a candidate has finished. The long simulations never do.
 func TestPartial(t *testing.T) {
+	needs.Seconds(t)
 	for limit := time.Duration(0); limit < time.Minute; limit = 2*limit + 100*time.Millisecond {
 		var out strings.Builder
 		ctx, cancel := context.WithTimeout(t.Context(), limit)

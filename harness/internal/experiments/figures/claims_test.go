@@ -156,6 +156,7 @@ func reached(w *sim.World, of gossip.Address, generation, heartbeat int32) bool 
 // TestFreshness compares both rules at 8 and 32 nodes, with and without loss between nodes. No verdict
 // may be wrong, and detection by emission may not be slower than by arrival. Under loss, its observers err more.
 func TestFreshness(t *testing.T) {
+	needs.Seconds(t)
 	for _, name := range []string{"rr", "brr", "scrr"} {
 		for _, n := range needs.BySize([]int{8}, []int{8, 32}) {
 			for _, loss := range []float64{0, 0.1} {

@@ -8,6 +8,7 @@ import (
 
 	"gossiprpc/harness/history"
 	"gossiprpc/harness/internal/trial"
+	"gossiprpc/internal/needs"
 )
 
 func TestANarrowTableKeepsThePlottedMetrics(t *testing.T) {
@@ -29,6 +30,7 @@ func TestANarrowTableKeepsThePlottedMetrics(t *testing.T) {
 // TestALargeSweepFits measures detectors whose intervals and judges differ, under a script that gives many metrics.
 // The result must stay a table with a row for each point, and the files must not depend on its width.
 func TestALargeSweepFits(t *testing.T) {
+	needs.Seconds(t)
 	const script = "cluster 4 $PROTOCOL\nawait joined\nallow dead others\ncalm 20s\n" +
 		"pause node3\nsleep 12s\nresume node3\nsleep 20s\n" +
 		"kill node4\nawait dead node4 within 120s\nrestart node4\nawait alive node4 within 120s\n"

@@ -4,12 +4,15 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"gossiprpc/internal/needs"
 )
 
 // hang is the rest of a script that measures Stall.
 const hang = "\nawait joined\npause node4\nawait dead node4\n"
 
 func TestEachWayToSetAVotingSettingGivesTheSameRun(t *testing.T) {
+	needs.Seconds(t)
 	for option, want := range map[string]string{
 		"stall=40s": "outage=40s stall=40s", "outage=9s": "outage=9s stall=9s", "quorum=3": "outage=2.5s quorum=3 stall=6s",
 	} {

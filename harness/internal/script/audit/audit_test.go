@@ -184,6 +184,7 @@ func TestARuleThatHasExaminedNothingIsNamed(t *testing.T) {
 
 // TestFaultsBreakNoRule searches for false failures: correct programs keep the rules under any faults.
 func TestFaultsBreakNoRule(t *testing.T) {
+	needs.Seconds(t)
 	for seed := range needs.BySize[uint64](20, 1000) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
