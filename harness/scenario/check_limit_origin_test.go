@@ -98,6 +98,7 @@ func TestADeathThatPassesItsCheckIsNotMissed(t *testing.T) {
 }
 
 func TestAVerdictJustAfterHealIsAllowedWithoutAMonitor(t *testing.T) {
+	needs.NoRaceDetector(t)
 	mistakes := 0
 	for seed := range uint64(needs.BySize(4, 40)) {
 		out := inSim(t, seed+1, "cluster 8 swim monitor=off; await settled; sleep 1m; partition node7,node8; "+

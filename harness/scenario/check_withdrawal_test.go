@@ -84,6 +84,7 @@ func TestADeadNodeStaysDeadWheneverAnObserverPauses(t *testing.T) {
 }
 
 func TestAResumedObserverHardlyDelaysAReturn(t *testing.T) {
+	needs.NoRaceDetector(t)
 	for seed := range needs.BySize[uint64](1, 20) {
 		out := runOnBackend(t, sim.Backend{}, seed+1, "cluster 6 brr; expect rules; await settled; faulty node6; "+
 			"pause node3 node6; cut node6 monitor; restart monitor; await dead node6 within 3*bound; resume node3 node6; "+
@@ -117,6 +118,7 @@ const cutLink = "cut node1 monitor"
 
 // With a T_fail of two rounds, a verdict and its withdrawal can both lie between two polls.
 func TestALateHeartbeatIsNoFalseFailure(t *testing.T) {
+	needs.NoRaceDetector(t)
 	for _, start := range []string{
 		lateHeartbeat + "menu 2",
 		lateHeartbeat + "menu 2; repeat 9 sleep 2s ;\tmenu status",

@@ -241,6 +241,7 @@ func TestLaterCommandsDoNotChangeAMetric(t *testing.T) {
 
 // A new process may never hear of the dead node. If it does, the detection waits for it, as "await dead" does.
 func TestAJudgeRestartsBeforeItsVerdict(t *testing.T) {
+	needs.NoRaceDetector(t)
 	const polling = 0.401 // s between two questions to the nodes
 	for i := range needs.BySize(4, 10*len(scriptgen.Detectors)) {
 		script := scriptgen.Cluster(i, 6).Line() + "; await settled; kill node5; restart node3; await dead node5 within 1m"

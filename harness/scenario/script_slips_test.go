@@ -217,6 +217,7 @@ func (s falseScript) isTrue(t *testing.T, seed uint64, lines []string) (holds bo
 // unless the slip has made its check true, or the check is about an earlier test case.
 func TestNoSlipPassesInSilence(t *testing.T) {
 	needs.Seconds(t)
+	needs.NoRaceDetector(t)
 	t.Parallel()
 	protocols := []string{"random", "rr", "brr", "scrr"}
 	for _, s := range falseScripts {
