@@ -2,11 +2,14 @@ package compose
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
 	engineapi "github.com/moby/moby/api/types/container"
+
+	"gossiprpc/internal/testfile"
 )
 
 // listed returns the containers of a project as the engine lists them. Compose v1 joins names by "_", and v2 by "-".
@@ -118,6 +121,20 @@ func TestArrange(t *testing.T) {
 			if node < 3 || c.number >= 3 && c.number <= len(scaled)+2 && node != c.number {
 				t.Errorf("set %08b: container %d is node %d", set, c.number, node)
 			}
+		}
+	}
+}
+
+// Docker lists a container's entry point and its command as one line.
+func TestTheMonitorsCommandTellsTheShippedFilesApart(t *testing.T) {
+	setting := regexp.MustCompile(`(?m)^ *(?:entrypoint: \[(.*)\].*|command: (bash|monitor --config.*))$`)
+	for file, auto := range map[string]bool{"docker-compose.yml": false, "docker-compose.auto.yml": true} {
+		var words []string
+		for _, found := range setting.FindAllStringSubmatch(testfile.Text(t, "../../../../"+file), -1) {
+			words = append(words, strings.ReplaceAll(found[1], ",", "")+found[2])
+		}
+		if command := strings.Join(words, " "); command == "" || autoCommand.MatchString(command) != auto {
+			t.Errorf("%s: the monitor runs %q, want it taken for a container that starts by itself: %t", file, command, auto)
 		}
 	}
 }

@@ -35,8 +35,8 @@ func (p *project) checkNamesFree(all []*container) error {
 	return nil
 }
 
-// autoCommand matches the commands of the containers in docker-compose.auto.yml.
-var autoCommand = regexp.MustCompile(`^(monitor|provider|gossipnode)( |$)`)
+// autoCommand matches the commands of the containers in docker-compose.auto.yml, which follow their entry point.
+var autoCommand = regexp.MustCompile(`(^| )(monitor|provider|gossipnode)( |$)`)
 
 // checkNotAuto returns an error if the containers are those of docker-compose.auto.yml.
 func (p *project) checkNotAuto() error {
