@@ -141,7 +141,7 @@ type Machine struct {
 	// memberSeeds holds the seeds that are a member's own name. They stay here after that member has left.
 	memberSeeds map[gossip.Address]bool
 	// unreached holds the peers that logFailure has already warned about.
-	unreached map[gossip.Address]bool
+	unreached map[gossip.Address]clarity
 	// warnsAt is T_fail after the protocol's start. Before that time, logFailure warns about no peer.
 	warnsAt time.Time
 
@@ -165,7 +165,7 @@ func New(c Config) (*Machine, error) {
 	}
 	return &Machine{
 		config: c, votes: c.votes(), connect: c.Connect, memberSeeds: map[gossip.Address]bool{},
-		answering: map[uint64]bool{}, peers: map[uint64]peerCall{}, unreached: map[gossip.Address]bool{},
+		answering: map[uint64]bool{}, peers: map[uint64]peerCall{}, unreached: map[gossip.Address]clarity{},
 		jitter:   rand.New(rand.NewPCG(^c.Random, nameHash(c.Self))),
 		provider: provider{waits: machine.Waits{First: c.Timing.Heartbeat}},
 		reports:  outbox{waits: machine.Waits{First: c.Timing.Heartbeat, Limit: monitorTimeout(c.Timing)}},

@@ -20,7 +20,7 @@ type terminalState struct {
 	knownAt time.Time
 
 	// noSeed is set once the node has printed that its seed cannot be reached.
-	noSeed bool
+	noSeed clarity
 	// ownCall is set once the node has printed that a seed leads to itself.
 	ownCall bool
 	// ignoredSince is when the node began to count as ignored, or zero. ignored is set once it has warned of that.
@@ -65,13 +65,13 @@ func (p *Machine) sayKnown() {
 	p.say("%sknows %d %s", joined, known, others)
 }
 
-// saySeed prints once that the seed cannot be reached, if no peer has answered a call yet. The node
+// saySeed prints, once for each [clarity], that the seed cannot be reached, if no peer has answered a call yet. The node
 // goes on trying the seed and the provider's other nodes.
 func (p *Machine) saySeed(peer gossip.Address, err *machine.CallError) {
-	if peer != p.config.Seed || p.answered || p.printed.noSeed || !p.config.SeedNews {
+	if peer != p.config.Seed || p.answered || p.printed.noSeed >= clarityOf(err.Text) || !p.config.SeedNews {
 		return
 	}
-	p.printed.noSeed = true
+	p.printed.noSeed = clarityOf(err.Text)
 	reason := strings.TrimSpace(err.Text[strings.LastIndex(err.Text, ": ")+1:])
 	if p.printed.known > 0 { // the node has joined through a peer's call
 		p.say("the seed %s cannot be reached (%s)", peer, reason)

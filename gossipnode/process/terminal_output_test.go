@@ -2,6 +2,8 @@ package process_test
 
 import (
 	"fmt"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -187,6 +189,29 @@ func TestANodeThatHasJoinedDoesNotDenyIt(t *testing.T) {
 		if !strings.Contains(got, "joined: knows 1") || strings.Contains(got, "not joined") ||
 			!strings.Contains(got, "the seed node2:5000 cannot be reached (no such host)") {
 			t.Errorf("after a call from %s, printed\n%s", caller, got)
+		}
+	}
+}
+
+// A timeout does not explain why a call fails. With a slow name server, it would hide a mistyped seed.
+func TestATimeoutHidesNoLaterError(t *testing.T) {
+	const late, unknown, refused = "no answer within 3s", "no such host", "connection refused"
+	for _, c := range []struct{ errors, want []string }{
+		{[]string{late, late}, []string{late}},
+		{[]string{late, unknown, late, unknown}, []string{late, unknown}},
+		{[]string{late, refused, unknown}, []string{late, refused}},
+		{[]string{unknown, late}, []string{unknown}},
+	} {
+		r := joined(t, func(c *process.Config) { c.Talk, c.SeedNews = true, true })
+		r.pass(12 * time.Second)
+		for _, why := range c.errors {
+			r.step(machine.Ended{ID: await[machine.Message](r).ID, Error: &machine.CallError{Text: "call node2:5000: " + why}})
+		}
+		reason := regexp.MustCompile(late + "|" + unknown + "|" + refused)
+		for _, text := range []string{r.printed(), strings.Join(r.warnings("peer not reached"), "\n")} {
+			if got := reason.FindAllString(text, -1); !slices.Equal(got, c.want) {
+				t.Errorf("after %q, the node gives the reasons %q, want %q:\n%s", c.errors, got, c.want, text)
+			}
 		}
 	}
 }
