@@ -43,8 +43,8 @@ func (t *groundTruth) nodeVerdict(s sim.Step, d agreement.Event) {
 	t.accuse(Sound, about, why, fmt.Sprintf("%s says: %v", s.Name, d))
 }
 
-// hidesRestart reports whether a verdict is about an earlier process of a node, whose new process could not call the
-// judge of late.
+// hidesRestart reports whether a verdict is about an earlier process of a node, whose new process does not know the
+// judge, or could not call it of late.
 func (t *groundTruth) hidesRestart(judge string, d agreement.Event) bool {
 	about := d.Node.Name()
 	node := t.world.Node(about)
@@ -53,7 +53,8 @@ func (t *groundTruth) hidesRestart(judge string, d agreement.Event) bool {
 	}
 	generation, _ := node.Version()
 	link, within := pair(about, judge), t.parameters.AgreementBound(len(t.nodes))
-	return d.Generation < generation && (t.had(unreached, link, within) || t.had(parted, link, within))
+	return d.Generation < generation &&
+		(!node.Knows(t.world.Address(judge)) || t.had(unreached, link, within) || t.had(parted, link, within))
 }
 
 // missedRecovery reports whether half of the members could not call a node of late, and the judge has not reached it
