@@ -117,6 +117,7 @@ func TestInventedNamesCauseNoVerdict(t *testing.T) {
 // A node that cannot call the monitor depends on its peers' reports. So its rounds must reach a peer, however many
 // names it has that have never given a sign of life.
 func TestSilentNamesDoNotHideANode(t *testing.T) {
+	needs.Seconds(t)
 	for source, tell := range map[string]func(*siege, []gossip.Address){
 		"provider": func(b *siege, names []gossip.Address) {
 			for _, g := range names {
@@ -128,10 +129,19 @@ func TestSilentNamesDoNotHideANode(t *testing.T) {
 		},
 	} {
 		for _, s := range protocol.All() {
-			for seed := range needs.BySize[uint64](1, 10) {
+			for seed := range needs.BySize[uint64](20, 60) {
 				b := besiege(t, s, 4, seed+1)
 				tell(b, b.Ghosts(200))
 				b.Cut("node4", harness.Monitor)
+				if seed%2 == 1 { // the calls of one round time out
+					b.Run(time.Duration(seed%5) * time.Second)
+					for _, share := range []float64{1, 0} {
+						for _, peer := range b.Nodes()[:3] {
+							b.Drop("node4", peer, share)
+						}
+						b.Run(3 * time.Second)
+					}
+				}
 				if b.Run(time.Minute); b.wrong > 0 {
 					t.Errorf("names from %s, %s, seed %d: %d wrong verdicts", source, s.Name, seed+1, b.wrong)
 				}
