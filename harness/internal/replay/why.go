@@ -136,10 +136,9 @@ func (c *failureEvidence) print(out io.Writer, v *verdict) error {
 	return err
 }
 
-// whole reports whether all observers have flight records, also those that the monitor has not counted.
+// whole reports whether all observers that led to the verdict have flight records.
 func (v *verdict) whole() bool {
-	return !v.partial && !v.more &&
-		!slices.ContainsFunc(v.doubts, func(d observerSuspicion) bool { return !d.observer.recorded })
+	return !v.partial && !slices.ContainsFunc(v.doubts, func(d observerSuspicion) bool { return !d.observer.recorded })
 }
 
 // printPath prints how the last news of the node spread to the observer that heard it last.

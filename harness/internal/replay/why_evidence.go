@@ -190,7 +190,7 @@ func (c *failureEvidence) observer(node int) *observer {
 
 func (c *failureEvidence) verdict(at time.Duration, by []int) *verdict {
 	v := &verdict{at: at, observers: len(by), fate: c.fate(), notes: c.notes(), lastBeat: c.observer(c.node).lastBeat}
-	v.partial = c.run.Note == partlyRecorded
+	v.partial = c.run.Note == partlyRecorded || c.hasUnrecordedObserver()
 	if !c.run.Alone && c.monitorRestart > v.lastBeat && len(by) < len(c.nodes)-1 {
 		v.restart = c.monitorRestart
 	}

@@ -29,6 +29,16 @@ func (c *failureEvidence) uncountedDoubts(at time.Duration, counted []int) (doub
 	return doubts
 }
 
+// hasUnrecordedObserver reports whether a running node has given a sign of life, but has no flight record.
+func (c *failureEvidence) hasUnrecordedObserver() bool {
+	for node, o := range c.observers {
+		if node != c.node && !o.recorded && c.down[c.nodes[node].Name] == "" {
+			return true
+		}
+	}
+	return false
+}
+
 // hasUnknownObserver reports whether a node may run whose opinion is neither recorded nor among the counted ones.
 func (c *failureEvidence) hasUnknownObserver(counted []int) bool {
 	for node, about := range c.nodes {
