@@ -99,7 +99,7 @@ const claims = [
       observers.every((o) => !s.suspects(o, of) || s.suspectsSince(o, of) <= s.suspectsSince(i, of));
   }],
   ['it had last heard of it at # s, (directly|through @)',
-    ({ s, of, n }) => s.order.some((by) => s.heardAt(by, of) !== null && near(n[0], s.heardAt(by, of)))],
+    ({ s, of, n }) => s.order.map((by) => s.heardAt(by, of)).some((at) => at !== null && near(n[0], at))],
 
   ['@ (has|have) fallen silent|No heartbeat from @|silent|Silent|Why is @ silent\\?', quiet],
   ['No heartbeat from (it|them)(, and no observer reports (it|them) alive)?', ({ s }) => s.failed.includes(true)],
