@@ -19,7 +19,7 @@ type terminalState struct {
 	known   int
 	knownAt time.Time
 
-	// noSeed is set once the node has printed that its seed cannot be reached.
+	// noSeed is the clarity of the best reason that the node has printed for not reaching its seed.
 	noSeed clarity
 	// ownCall is set once the node has printed that a seed leads to itself.
 	ownCall bool
