@@ -133,14 +133,14 @@ func (all results) update(later results) results {
 // of CI it leaves out the tests that were left to one of the larger sets. It returns an error if a test has failed, or
 // if CI has skipped any other test.
 func (all results) report(out io.Writer, ci bool, larger []string) error {
-	unexpected := 0
-	for _, r := range all {
-		expected := slices.Contains(larger, r.LeftTo)
-		if r.Action == "skip" && (ci || !expected) {
-			fmt.Fprintf(out, "skipped: %v: %s\n", r.testName, strings.TrimSpace(r.last(1)))
+	var unexpected []string
+	for _, r := range all.where(func(r result) bool { return r.Action == "skip" }) {
+		line, expected := fmt.Sprintf("%v: %s", r.testName, strings.TrimSpace(r.last(1))), slices.Contains(larger, r.LeftTo)
+		if ci || !expected {
+			fmt.Fprintln(out, "skipped:", line)
 		}
-		if r.Action == "skip" && !expected {
-			unexpected++
+		if !expected {
+			unexpected = append(unexpected, line)
 		}
 	}
 	slow := all.where(func(r result) bool { return r.testName == r.root() && r.Seconds >= 5 })
@@ -158,8 +158,9 @@ func (all results) report(out io.Writer, ci bool, larger []string) error {
 	switch {
 	case all.count("fail") > 0:
 		return fmt.Errorf("%d tests have failed", all.count("fail"))
-	case ci && unexpected > 0:
-		return fmt.Errorf("%d tests were skipped and not left to a larger set, want none in CI", unexpected)
+	case ci && len(unexpected) > 0: // named again, because a log may keep only its end
+		return fmt.Errorf("%d tests were skipped and not left to a larger set, want none in CI:\n%s", len(unexpected),
+			strings.Join(unexpected, "\n"))
 	case all.count("pass") == 0:
 		return errors.New("nothing was tested")
 	}

@@ -99,7 +99,7 @@ func TestSecondTry(t *testing.T) {
 	}{
 		"passes then":     {busy, "2 passed, 0 failed, 1 skipped", "second try: tested.TestBusy/part\n", false},
 		"skip by size":    {once(""), "1 passed, 0 failed, 1 skipped", "tested.TestLong: x_test.go:7: takes long", false},
-		"unexpected skip": {once("") + lacks, "1 passed, 0 failed, 2 skipped", "TestLacks: x_test.go:9: no ruby", true},
+		"unexpected skip": {once("") + lacks, "1 passed, 0 failed, 2 skipped", "CI:\ntested.TestLacks: x_test.go:9: no", true},
 		"a property":      {once("t.Error(`seed 7`)"), "0 passed, 1 failed", "TestOnce\n    x_test.go:8: seed 7", true},
 		"a virtual part":  {mixed, "1 passed, 2 failed", "failed: tested.TestMixed/part", true},
 		"never passes":    {busy + wrong, "2 passed, 1 failed", "failed: tested.TestWrong\n    x_test.go:9", true},
