@@ -32,9 +32,10 @@ func (w eventWriter) receive(at time.Time, e timeline.Event) {
 	case timeline.ActionFailed:
 		lines = append(w.addressLines(e.Step), eventLine{Event: "mark", Detail: e.Command + " has failed", Action: &e.Undo})
 	case timeline.VerdictChanged:
-		if !w.onlyDissent(e) {
-			lines = []eventLine{{Event: string(e.Change), Detail: e.Nodes}}
+		if w.onlyDissent(e) {
+			e.Change = timeline.Disputed
 		}
+		lines = []eventLine{{Event: string(e.Change), Detail: e.Nodes}}
 	case timeline.Milestone:
 		lines = []eventLine{{Event: string(e.Kind), Detail: e.Detail}}
 	}

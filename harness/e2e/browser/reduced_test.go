@@ -50,7 +50,11 @@ func TestReducedViewsSayNothingFalse(t *testing.T) {
 	ctx, closeBrowser := open(t.Context(), t, chromium(t))
 	defer closeBrowser()
 	loadCheck(ctx, t, "reduced.js")
-	for seed := range needs.BySize(5, 300) {
+	for seed := range 300 {
+		// In 217, a heal ends the nodes' agreement before any of them withdraws its verdict.
+		if seed >= needs.BySize(5, 300) && seed != 217 {
+			continue
+		}
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			r := rand.New(rand.NewPCG(uint64(seed), 1))
 			c := scriptgen.Cluster(seed, 5+r.IntN(2))

@@ -36,6 +36,8 @@ const (
 	DeclaredAlive VerdictKind = "declared alive"
 	DeclaredLeft  VerdictKind = "declared left"
 	Forgotten     VerdictKind = "forgotten"
+	// Disputed stands for DeclaredAlive in events.jsonl if there is no monitor: the nodes no longer agree on a failure.
+	Disputed VerdictKind = "disputed"
 )
 
 // Polled follows each successful poll of the verdicts. Before has the verdicts of the previous poll.
