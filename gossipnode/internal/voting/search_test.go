@@ -66,11 +66,13 @@ func TestVoterKeepsAMemberThatOnlyAnswers(t *testing.T) {
 	n := deciding(t, p, "b:1", "c:1")
 	for now := began; now.Sub(began) < 50*time.Hour; now = n.Deadline() {
 		n.Step(now, protocol.Tick{})
+		n.receiveReached(now, probeOf("c:1")) // a node that nobody calls is isolated, and keeps all members anyway
 		for id := range n.calls {
 			n.Step(now, protocol.Delivered{ID: id})
 		}
-		if n.Known() != 2 {
-			t.Fatalf("after %v the node knows %d members, want both", now.Sub(began), n.Known())
+		if n.Known() != 2 || n.state.Isolated() {
+			t.Fatalf("after %v the node knows %d members, want both; isolated: %t", now.Sub(began), n.Known(),
+				n.state.Isolated())
 		}
 	}
 }
