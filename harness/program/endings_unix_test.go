@@ -33,6 +33,7 @@ func TestFinishedRunsSurviveEachEnding(t *testing.T) {
 		for signal, code := range map[syscall.Signal]int{syscall.SIGINT: 2, syscall.SIGTERM: 2, syscall.SIGHUP: 2, 0: 141} {
 			test := func(t *testing.T) {
 				cmd := started(t, strings.Fields(c.args)...)
+				cmd.Env = append(cmd.Env, "GOMAXPROCS=1") // a run that overtakes the first seed would be left out
 				output := startUntil(t, cmd, regexp.MustCompile(c.finished))
 				if err := errors.Join(cmd.Process.Signal(signal), output.Close()); err != nil {
 					t.Fatal(err)
