@@ -72,6 +72,17 @@ func TestPromptAnswersAtAnyDistance(t *testing.T) {
 	}
 }
 
+// The first round trip that the node measures can be that of another call which the same cut has held up.
+func TestARoundTripAcrossACutMakesNoAnswerPrompt(t *testing.T) {
+	n := deciding(t, catalog.DefaultParameters(library), "b:1").quiet
+	for cut := n.timing.Fail / 4; cut < n.timing.Fail/2; cut += time.Millisecond {
+		n.quickest["b:1"] = shortestRoundTrip{took: cut, at: n.clock}
+		if n.answeredPromptly(call{To: "b:1", At: n.clock - cut}) {
+			t.Fatalf("an answer after a cut of %v is prompt", cut)
+		}
+	}
+}
+
 // The node reaches one of four peers, and dismisses the others one by one.
 func TestDismissalsMakeNoMajority(t *testing.T) {
 	n := deciding(t, catalog.DefaultParameters(library), "b:1", "c:1", "d:1", "e:1")
