@@ -353,6 +353,29 @@ func TestARestartIsNoWithdrawal(t *testing.T) {
 	}
 }
 
+// The judge a has wrongly declared c failed before its death, so the detection waits only for b.
+func TestARestartAfterTheVerdictChangesNoTime(t *testing.T) {
+	for _, killedFirst := range []bool{false, true} {
+		s := &stage{}
+		w := Watch(s, true)
+		w.Suspect("a", "c", true)
+		w.Declare("a", "c", true)
+		w.Runs("c", false)
+		s.second = 5
+		w.Suspect("b", "c", true)
+		w.Declare("b", "c", true)
+		for _, who := range []gossip.Address{"a", "a", "b"} {
+			s.second += 10
+			w.Runs(who, !killedFirst)
+			w.Restarted(who)
+			w.Runs(who, true)
+			if d := w.Recorder.History().Deaths[0]; len(d.Suspicions.By) != 2 || d.Suspicions.By["a"] != 0 {
+				t.Errorf("killed first: %t; after a restart of %s, the suspicions are %v", killedFirst, who, d.Suspicions.By)
+			}
+		}
+	}
+}
+
 func TestAReturnDoesNotWaitForADeadJudge(t *testing.T) {
 	s := &stage{}
 	w := Watch(s, true)

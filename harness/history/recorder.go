@@ -293,7 +293,8 @@ func (n *member) release(who gossip.Address, restarted bool) {
 	if since, ok := n.observers.By[who]; ok && since == 0 && n.judges.Last() == None {
 		n.observers.note(who, false, 0)
 	}
-	if restarted && !n.judges.noticed(who) {
+	since, suspects := n.observers.By[who]
+	if prejudged := suspects && since == 0; restarted && !prejudged && !n.judges.noticed(who) {
 		n.death.newcomers[who] = true
 	}
 	n.observers.release(who, restarted)
