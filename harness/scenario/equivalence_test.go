@@ -2,7 +2,6 @@ package scenario
 
 import (
 	"fmt"
-	"math"
 	"math/rand/v2"
 	"regexp"
 	"slices"
@@ -163,6 +162,7 @@ func TestACommandThatChangesNothingChangesNoResult(t *testing.T) {
 		if text := joinLines(episode); !networkFault.MatchString(text) {
 			idle = append(idle, "heal", "mend", "loss 0", "mend to node1")
 		}
+		readsMenu := strings.Contains(joinLines(episode), "await menu") // the status repeats earlier verdicts
 		for _, line := range episode {
 			if m := timedAwait.FindStringSubmatch(line); m != nil {
 				line = m[1] + d.limit()
@@ -174,7 +174,7 @@ func TestACommandThatChangesNothingChangesNoResult(t *testing.T) {
 			if repeatable.MatchString(lastAction) {
 				other = append(other, lastAction)
 			}
-			if c.Monitor && !strings.HasSuffix(lastAction, harness.Monitor) && line != "menu status" {
+			if c.Monitor && !readsMenu && !strings.HasSuffix(lastAction, harness.Monitor) {
 				other = append(other, "menu status")
 			}
 		}
@@ -239,15 +239,15 @@ func TestLaterCommandsDoNotChangeAMetric(t *testing.T) {
 	}
 }
 
-// A new process may never hear of the dead node. If it does, the detection waits for it, as "await dead" does.
+// The detection time is that of the other judges. "await dead" can end later, because it waits for the new process too.
 func TestAJudgeRestartsBeforeItsVerdict(t *testing.T) {
 	needs.NoRaceDetector(t)
-	const polling = 0.401 // s between two questions to the nodes
 	for i := range needs.BySize(4, 10*len(scriptgen.Detectors)) {
 		script := scriptgen.Cluster(i, 6).Line() + "; await settled; kill node5; restart node3; await dead node5 within 1m"
 		out := inSim(t, uint64(i+1), script)
-		if took := history.Verdict(out.History); !(math.Abs(took-out.Awaited[0].Took.Seconds()) <= polling) {
-			t.Errorf("seed %d: %s\nverdict_s is %v, but the table has %s", i+1, script, took, lastRow(out))
+		took, judges := history.Verdict(out.History), out.History.Deaths[0].Verdicts.By
+		if _, counts := judges["node3:5000"]; counts || !(took <= out.Awaited[0].Took.Seconds()) {
+			t.Errorf("seed %d: %s\nverdict_s is %v by %v, but the table has %s", i+1, script, took, judges, lastRow(out))
 		}
 	}
 }
