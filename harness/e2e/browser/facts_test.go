@@ -35,6 +35,9 @@ func generatedScript(seed int) string {
 		if c.Monitor && seed%2 == 0 {
 			groups += ",monitor"
 		}
+		if c.Nodes == 5 && seed%7 == 0 { // "others" leaves out the nodes in the partition
+			script = strings.ReplaceAll(script, "cut node5 others", "cut node5 node1..node4")
+		}
 		script = "partition " + groups + "\nsleep 20s\n" + strings.Replace(script, "partition ", "mend\npartition ", 1)
 	}
 	return fmt.Sprintf("cluster %d %s\nawait joined\nallow dead others\n%s\n", c.Nodes, c.Detector, script)
