@@ -169,8 +169,9 @@ func TestCostOfAColdStart(t *testing.T) {
 		each, kB := connections.Load()/count, sent.Load()/count/1000
 		t.Logf("Join takes up to %v, and all are ready after %v. Each opens %d connections, and sends %d kB",
 			joined, took, each, kB)
-		if each > 40 || kB > 50 || took > 2*fail {
-			t.Errorf("want at most 40 connections and 50 kB, and all ready within %v", 2*fail)
+		// The order of goroutines gives 28 to 37 connections, and 35 to 50 kB. If each asks each other, both are over 150.
+		if each > 60 || kB > 80 || took > 2*fail {
+			t.Errorf("want at most 60 connections and 80 kB, and all ready within %v", 2*fail)
 		}
 		for _, c := range all {
 			for _, m := range c.Members() {
