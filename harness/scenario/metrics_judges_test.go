@@ -159,7 +159,9 @@ func TestDeathsMissedByAJudgeThatWasAway(t *testing.T) {
 func TestAwaitDeadSettlesWhetherANewProcessIsAJudge(t *testing.T) {
 	const start = "cluster 6 brr monitor=off; await settled; loss 100% to node4; " +
 		"restart node4; allow dead node4; kill node6; sleep 20s; heal; sleep 1m"
-	for end, want := range map[string]float64{cutShort: 1, "": 0, "; await dead node6": 0, "; expect dead node6": 0} {
+	for end, want := range map[string]float64{ // the end of a whole script settles it too
+		cutShort: 1, "": 0, "; await dead node6" + cutShort: 0, "; expect dead node6" + cutShort: 0,
+	} {
 		if got := history.Missed(inSim(t, 34, start+end).History); got != want {
 			t.Errorf("%s: %v deaths missed, want %v", start+end, got, want)
 		}
