@@ -84,11 +84,14 @@ func readCut(in arguments, a *timeline.Action) error {
 
 // readLinks reads the arguments FROM and TO, which must have at least one link between them.
 func readLinks(in arguments, a *timeline.Action) (err error) {
-	err = readEnds(in, a)
-	if err == nil && len(harness.Links(a.From, a.To)) == 0 {
-		err = fmt.Errorf("from %s to %s: no link, want two different processes", in.args[0], in.args[1])
+	if err = readEnds(in, a); err != nil || len(harness.Links(a.From, a.To)) > 0 {
+		return err
 	}
-	return err
+	if a.FromAll || a.ToAll {
+		return fmt.Errorf(`from %s to %s: no link; "others" leaves out the nodes that are down, paused or cut off, `+
+			"so name the nodes", in.args[0], in.args[1])
+	}
+	return fmt.Errorf("from %s to %s: no link, want two different processes", in.args[0], in.args[1])
 }
 
 // readEnds reads the arguments FROM and TO.
