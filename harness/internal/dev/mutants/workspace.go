@@ -124,7 +124,7 @@ func (b *workspace) build(ctx context.Context, overlay, program, verb string, ar
 		args = append([]string{"-overlay", overlay}, args...)
 	}
 	// Most of the time of a mutant is its build, which is faster without debug information and with less collection.
-	args = append([]string{verb, "-ldflags=-s -w"}, args...)
+	args = append([]string{verb, "-gcflags=-dwarf=false", "-ldflags=-s -w"}, args...)
 	if _, err := tools.OutputIn(ctx, b.root, []string{"GOGC=400"}, "go", args...); err != nil {
 		return errors.Join(ctx.Err(), fmt.Errorf("%w: %w", errBuild, err))
 	}
