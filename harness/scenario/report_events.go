@@ -33,7 +33,7 @@ func (w eventWriter) receive(at time.Time, e timeline.Event) {
 		lines = append(w.addressLines(e.Step), eventLine{Event: "mark", Detail: e.Command + " has failed", Action: &e.Undo})
 	case timeline.VerdictChanged:
 		if w.onlyDissent(e) {
-			e.Change = timeline.Disputed
+			e.Change = timeline.AgreementEnded
 		}
 		lines = []eventLine{{Event: string(e.Change), Detail: e.Nodes}}
 	case timeline.Milestone:

@@ -114,7 +114,7 @@ func (r *Run) when(c clusterDetail, h story.LoggedEvent) time.Duration {
 // sawVerdicts calls put for each change of a verdict in a line of the diary.
 func sawVerdicts(h story.LoggedEvent, index story.Index, put func(viewer.Verdict)) error {
 	v := viewer.Verdict{Failed: h.Event == "declared dead", Forgotten: h.Event == "forgotten", By: []int{}}
-	if !v.Failed && !v.Forgotten && h.Event != "declared alive" && h.Event != "disputed" {
+	if !v.Failed && !v.Forgotten && h.Event != "declared alive" && h.Event != "agreement ended" {
 		return nil
 	}
 	var names []string

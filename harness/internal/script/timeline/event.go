@@ -36,8 +36,9 @@ const (
 	DeclaredAlive VerdictKind = "declared alive"
 	DeclaredLeft  VerdictKind = "declared left"
 	Forgotten     VerdictKind = "forgotten"
-	// Disputed stands for DeclaredAlive in events.jsonl if there is no monitor: the nodes no longer agree on a failure.
-	Disputed VerdictKind = "disputed"
+	// AgreementEnded stands for DeclaredAlive in events.jsonl if there is no monitor: not all judges consider the node
+	// failed any more.
+	AgreementEnded VerdictKind = "agreement ended"
 )
 
 // Polled follows each successful poll of the verdicts. Before has the verdicts of the previous poll.
