@@ -107,6 +107,16 @@ func TestAReturnIsToldOnlyWhenANodeHasSeenIt(t *testing.T) {
 	}
 }
 
+// The slow network keeps node4 from starting for some seconds. The new monitor runs meanwhile.
+func TestANewMonitorIsWatchedWhileANodeStarts(t *testing.T) {
+	out, _ := runTold(t, "cluster 4 rr\nawait joined\nallow dead others\nkill node2\nawait dead node2\n"+
+		"network servers delay 100% 2s\nrestart monitor node4\n")
+	began, seen := loggedAt(t, out, "restart", "node4"), loggedAt(t, out, "forgotten", "node2")
+	if len(began) != 1 || len(seen) != 1 || seen[0]-began[0] > 0.5 {
+		t.Errorf("the restart is at %v s, and the harness sees at %v s that the verdict is gone", began, seen)
+	}
+}
+
 // The judge node1 was away during the verdict, and only suspects node5. Nothing from node5 can arrive.
 func TestASuspicionIsNotToldAsAReturn(t *testing.T) {
 	for _, detector := range []string{"swim", "library", "brr"} {
