@@ -6,6 +6,7 @@ package child
 
 import (
 	"bufio"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -28,12 +29,25 @@ type Process struct {
 
 // guard starts the guard. The command that it returns holds the guard's standard input open.
 var guard = sync.OnceValues(func() (*exec.Cmd, error) {
-	cmd := newGuard()
-	if _, err := cmd.StdinPipe(); err != nil {
-		return nil, err
-	}
-	return cmd, cmd.Start()
+	cmd, _, err := startGuard()
+	return cmd, err
 })
+
+// startGuard starts a guard, and returns it with its standard input. It waits until a signal to the guard's process
+// group can no longer end the guard.
+func startGuard() (*exec.Cmd, io.Closer, error) {
+	cmd := newGuard()
+	in, errIn := cmd.StdinPipe()
+	out, errOut := cmd.StdoutPipe()
+	err := errors.Join(errIn, errOut)
+	if err == nil {
+		err = cmd.Start()
+	}
+	if err == nil && hasGroups {
+		_, err = io.Copy(io.Discard, out)
+	}
+	return cmd, in, err
+}
 
 // Start starts a command. A Ctrl-C at the terminal does not reach the program.
 func Start(cmd *exec.Cmd) (*Process, error) {
@@ -55,14 +69,11 @@ func StartTree(cmd *exec.Cmd) (*Process, error) {
 	if !hasGroups {
 		return Start(cmd)
 	}
-	p := &Process{Cmd: cmd, guard: newGuard()}
-	end, err := p.guard.StdinPipe()
-	if err == nil {
-		err = p.guard.Start()
-	}
+	g, end, err := startGuard()
 	if err != nil {
 		return nil, fmt.Errorf("guard: %w", err)
 	}
+	p := &Process{Cmd: cmd, guard: g}
 	if err := p.startWith(p.guard, func() { _ = end.Close(); _ = p.guard.Wait() }); err != nil {
 		return nil, fmt.Errorf("start %s: %w", filepath.Base(cmd.Path), err)
 	}

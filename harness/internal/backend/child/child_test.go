@@ -78,6 +78,14 @@ func role(name string) *exec.Cmd {
 // TestChildrenEndWithAKilledHarness reads a pipe that ends when the harness and both children have.
 func TestChildrenEndWithAKilledHarness(t *testing.T) {
 	needs.Processes(t)
+	if shell, err := exec.LookPath("sh"); err == nil && hasGroups { // on a busy machine, the guard is slow to start
+		folder := t.TempDir()
+		slow := "#!" + shell + "\nsleep 0.5\nexec " + shell + ` "$@"`
+		if err := os.WriteFile(filepath.Join(folder, "sh"), []byte(slow), 0o700); err != nil {
+			t.Fatal(err)
+		}
+		t.Setenv("PATH", folder+":"+os.Getenv("PATH"))
+	}
 	harness := role("harness")
 	out, err := harness.StdoutPipe()
 	if err != nil {
@@ -93,12 +101,9 @@ func TestChildrenEndWithAKilledHarness(t *testing.T) {
 	if err := harness.Process.Kill(); err != nil {
 		t.Fatal(err)
 	}
-	began := time.Now()
+	defer time.AfterFunc(20*time.Second, func() { _ = out.Close() }).Stop() // a paused child would never end
 	if _, err := io.ReadAll(lines); err != nil {
-		t.Error(err)
-	}
-	if took := time.Since(began); took > 20*time.Second {
-		t.Errorf("the children lived on for %v", took)
+		t.Errorf("the children have lived on for 20 s: %v", err)
 	}
 	_ = harness.Wait() // killed, as it should be
 }

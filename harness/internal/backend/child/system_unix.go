@@ -17,10 +17,10 @@ const (
 
 // newGuard returns a guard that leads a process group. When its input is closed, it kills the whole
 // group. It ignores SIGHUP, which the kernel sends to the group when this process ends while a
-// child is paused.
+// child is paused. It closes its output as soon as it ignores these signals.
 func newGuard() *exec.Cmd {
 	//nolint:noctx // it ends with this process
-	cmd := exec.Command("sh", "-c", "trap '' HUP INT TERM; read line; kill -KILL 0")
+	cmd := exec.Command("sh", "-c", "trap '' HUP INT TERM; exec >&-; read line; kill -KILL 0")
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	return cmd
 }
