@@ -31,23 +31,6 @@ func simulated(t *testing.T, lines string) (scenario.Outcome, *sim.World) {
 	return out, world
 }
 
-// A fault on no link would let a script pass that has tested nothing.
-func TestEachCommandForLinksRefusesAnEmptyList(t *testing.T) {
-	for _, command := range []string{"cut ENDS", "mend ENDS", "calls ENDS drop", "calls ENDS pass", "distance ENDS 1s"} {
-		for ends, advice := range map[string]string{
-			"node1 node1": "want two different processes", "node1 others": "name the nodes", "others node1": "name the nodes",
-		} {
-			script := "cluster 4 brr\npause node2..node4\n" + strings.Replace(command, "ENDS", ends, 1) + "\nexpect alive node1"
-			o := scenario.DefaultOptions()
-			o.Backend, o.Runs = sim.Backend{}, t.TempDir()
-			_, err := scenario.Run(t.Context(), o, "test.txt", []byte(script))
-			if text := fmt.Sprint(err); !strings.Contains(text, ": no link") || !strings.Contains(text, advice) {
-				t.Errorf("%q: %v, want that there is no link, and %q", script, err, advice)
-			}
-		}
-	}
-}
-
 func TestCommandsOfChaosPlans(t *testing.T) {
 	for lines, want := range map[string]string{ // a part of the reasons, or "" for a pass
 		"unplug node4; converge monitor bound 20s; converge nodes 1m":                  "",

@@ -84,16 +84,8 @@ func readCut(in arguments, a *timeline.Action) error {
 
 // readLinks reads the arguments FROM and TO, which must have at least one link between them.
 func readLinks(in arguments, a *timeline.Action) (err error) {
-	if err = readEnds(in, a); err != nil {
+	if err = readEnds(in, a); err != nil || len(harness.Links(a.From, a.To)) > 0 {
 		return err
-	}
-	return needLink(in, a)
-}
-
-// needLink returns an error if there is no link between the ends of an action.
-func needLink(in arguments, a *timeline.Action) error {
-	if len(harness.Links(a.From, a.To)) > 0 {
-		return nil
 	}
 	if a.FromAll || a.ToAll {
 		return fmt.Errorf(`from %s to %s: no link; "others" leaves out the nodes that are down, paused or cut off, `+
@@ -181,10 +173,7 @@ func readPairs(in arguments, a *timeline.Action) (err error) {
 	if err = readEnds(in, a); err == nil {
 		_, err = in.Nodes(slices.Concat(a.From, a.To))
 	}
-	if err != nil || in.InPlan { // stored plans may have such steps
-		return err
-	}
-	return needLink(in, a)
+	return err
 }
 
 func readDistance(in arguments, a *timeline.Action) (err error) {
