@@ -75,7 +75,7 @@ func listPackages(t *testing.T) []listed {
 	t.Helper()
 	needs.Source(t)
 	cmd := exec.CommandContext(t.Context(), "go", "list",
-		"-json=ImportPath,Dir,Imports,GoFiles,TestImports,XTestImports", module+"/...")
+		"-json=ImportPath,Dir,Imports,GoFiles,TestImports,XTestImports", "../...")
 	cmd.Env = append(cmd.Environ(), "GOOS=linux") // other systems leave files out
 	out, err := cmd.Output()
 	if err != nil {

@@ -26,7 +26,7 @@ func asNewcomer(ctx context.Context, out io.Writer, image string) error {
 	source, errSource := os.Getwd()
 	root, errRoot := tools.Output(ctx, "go", "env", "GOROOT")
 	modules, errModules := tools.Output(ctx, "go", "env", "GOMODCACHE")
-	if err := errors.Join(errSource, errRoot, errModules); err != nil {
+	if err := errors.Join(errSource, errRoot, errModules, downloadModules(ctx, out)); err != nil {
 		return err
 	}
 	const script = `mkdir clone && cd clone && tar -cC /source --exclude ./.git --exclude ./runs . | tar -x && ` +
@@ -42,10 +42,18 @@ func asLaptop(ctx context.Context, out io.Writer) error {
 	if _, err := tools.Output(ctx, "unshare", "--net", "ip", "link"); err != nil {
 		return commands.Unknown("not checked, want root on Linux: %w", err)
 	}
+	if err := downloadModules(ctx, out); err != nil {
+		return err
+	}
 	const script = `clone=$(mktemp -d); trap 'rm -rf "$clone"' EXIT
 git clone --quiet --config core.autocrlf=true . "$clone"; cd "$clone"
 ip link set lo up; ip address del 127.0.0.1/8 dev lo
 for a in 127.0.0.1/32 127.0.1.1/24 127.0.2.1/24 127.1.0.1/16 127.2.0.1/16; do ip address add $a dev lo; done
 go tool mage test`
 	return command(ctx, out, []string{"CI=", "GOPROXY=off"}, "unshare", "--net", "sh", "-ec", script)
+}
+
+// downloadModules prepares for tests without a network.
+func downloadModules(ctx context.Context, out io.Writer) error {
+	return command(ctx, out, nil, "go", "mod", "download")
 }
