@@ -80,6 +80,8 @@ func TestVerdictsOfJudgesThatWereCutOffAreExcused(t *testing.T) {
 	for _, detector := range []string{"swim", "swim+2002", "all-to-all"} {
 		for _, c := range []struct{ size, lines string }{
 			{"2", "partition node2; await dead node2; heal"},
+			{"2", "partition node2; sleep 5500ms; heal"}, // SWIM's verdict comes just after the repair
+			{"2", "partition node2; sleep 9s; heal"},     // and here that of all-to-all
 			{"3", "partition node2,node3; await dead node2 node3; mend"},
 			{"3", "kill node3; partition node2; await dead node2; heal"},
 			{"3", "partition node2; await dead node2; kill node3; heal"},
