@@ -376,6 +376,25 @@ func TestARestartAfterTheVerdictChangesNoTime(t *testing.T) {
 	}
 }
 
+// The new process of a hears of c only after the script has accepted the verdict.
+func TestNoLateOpinionUndoesADetection(t *testing.T) {
+	s := &stage{}
+	w := Watch(s, true)
+	w.Runs("c", false)
+	w.Restarted("a")
+	s.second = 5
+	w.Suspect("b", "c", true)
+	w.Declare("b", "c", true)
+	w.Detected("c")
+	for _, suspects := range []bool{true, false} {
+		s.second++
+		w.Suspect("a", "c", suspects)
+		if h := w.Recorder.History(); Verdict(h) != 5 || Missed(h) != 0 {
+			t.Errorf("a suspects c: %t: %v, want a verdict after 5 s", suspects, h.Figures())
+		}
+	}
+}
+
 func TestAReturnDoesNotWaitForADeadJudge(t *testing.T) {
 	s := &stage{}
 	w := Watch(s, true)

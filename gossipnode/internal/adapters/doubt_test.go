@@ -15,11 +15,11 @@ import (
 func TestAReturnedMemberIsDoubtedHoweverItHasEnded(t *testing.T) {
 	spec, _ := catalog.ByName("swim")
 	p, now := catalog.DefaultParameters(spec), time.Unix(1_000_000, 0)
+	known := protocol.NewAcquaintance(gossip.Digest{
+		{Address: "a:1", Generation: 1}, {Address: "b:1", Generation: 1}, {Address: "c:1", Generation: 1},
+	})
 	for _, end := range []swim.Status{swim.Dead, swim.Left} {
-		c := catalog.Config{Parameters: p.Parameters, Self: "a:1", Random: rand.New(rand.NewPCG(1, 2))}
-		c.Known = protocol.NewAcquaintance(gossip.Digest{
-			{Address: "a:1", Generation: 1}, {Address: "b:1", Generation: 1}, {Address: "c:1", Generation: 1},
-		})
+		c := catalog.Config{Parameters: p.Parameters, Self: "a:1", Random: rand.New(rand.NewPCG(1, 2)), Known: known}
 		n, err := NewSWIM(protocol.NewCore(c.Config, now, now), c, now)
 		if err != nil {
 			t.Fatal(err)
