@@ -34,8 +34,10 @@ func TestASecondProcessInAGenerationIsToldToTakeTheNext(t *testing.T) {
 		by := gossip.Responder{Identity: gossip.NewIdentity("b:1", n.Peer("b:1").Entry().Generation, nonce)}
 		return n.quiet.checkIdentity(call{To: "b:1", by: by}, answered)
 	}
-	if answerOf(1) != answered || answerOf(1) != answered || len(n.sortedCalls(anyCall)) > 0 {
-		t.Fatalf("the first process does not count, or gets calls: %v", n.sortedCalls(anyCall))
+	for range 2 {
+		if answerOf(1) != answered || len(n.sortedCalls(anyCall)) > 0 {
+			t.Fatalf("the first process does not count, or gets calls: %v", n.sortedCalls(anyCall))
+		}
 	}
 	if got := answerOf(2); got != refused || len(n.sortedCalls(func(c call) bool { return c.isHint })) != 1 {
 		t.Errorf("the second answer is %v, and causes %v; want a refusal and a hint", got, n.sortedCalls(anyCall))
