@@ -32,6 +32,27 @@ func TestFirstSight(t *testing.T) {
 	}
 }
 
+// A new process hears only b, which suspects three mere names. Unless b is isolated, they have just failed.
+func TestOnlyAnIsolatedPeerMakesANewProcessMissNames(t *testing.T) {
+	all := []gossip.Address{"a:1", "b:1", "c:1", "d:1", "e:1"}
+	for said, isolated := range map[byte]bool{0b11111: false, 0b11101: true} { // an isolated peer leaves itself out
+		s, now := agreement.New(agreement.Config{Self: "a:1", Heartbeat: time.Second, Fail: fail}), time.Unix(1000, 0)
+		for beat := range int32(2 * fail / time.Second) {
+			now = now.Add(time.Second)
+			heard := agreement.Heard{From: "b:1", Digest: entryOf("b:1", 2+beat), Columns: all}
+			heard.Rows = []gossip.Row{{Said: gossip.Bits{said}, Suspected: gossip.Bits{0b11100}}}
+			for _, a := range all[2:] {
+				heard.Digest, heard.Rows = append(heard.Digest, entryOf(a, 1)...), append(heard.Rows, gossip.Row{Age: time.Hour})
+			}
+			s.Step(now, heard)
+			s.Step(now, agreement.Beat{Generation: 1, Heartbeat: beat})
+		}
+		if s.Isolated() != isolated {
+			t.Errorf("b is isolated: %t, but the node: %t", isolated, s.Isolated())
+		}
+	}
+}
+
 // A partition leaves the node with b, and both accuse c. The node has not called d yet, and still counts it as heard.
 func TestAVerdictNeedsNewSignsOfLifeFromAQuorum(t *testing.T) {
 	all := []gossip.Address{"a:1", "b:1", "c:1", "d:1"}
