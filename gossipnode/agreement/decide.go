@@ -21,14 +21,19 @@ import (
 
 // conclude updates the status of all members. It handles the responsive ones first, because a member that has just
 // returned counts in the verdicts about the silent ones.
-func (s *State) conclude() {
+//
+// If only is set, the step has brought evidence about no other member, so it skips the other silent ones. When many fail
+// at once, counting the votes about all of them after each failed call would take all of the node's processor time.
+func (s *State) conclude(only *member) {
 	s.settle()
 	var silent []*member
 	for _, m := range s.unsettled {
 		switch {
 		case m.life == nameOnly || m.buried:
 		case m.silent():
-			silent = append(silent, m)
+			if only == nil || m == only {
+				silent = append(silent, m)
+			}
 		case m.status != Running || m.life == restarted:
 			s.decide(m, false)
 		}

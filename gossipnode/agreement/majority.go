@@ -1,6 +1,7 @@
 package agreement
 
 import (
+	"slices"
 	"time"
 
 	"gossiprpc/internal/gossip"
@@ -62,7 +63,22 @@ func (s *State) counts(m *member) bool {
 	if m.life == nameOnly {
 		return !m.buried && !m.outvoted && s.now.Before(s.namesCountUntil)
 	}
-	return !m.silent() || s.now.Sub(m.silence.absentSince()) < s.majorityWait()
+	return !m.silent() || s.now.Sub(s.absentSince(m)) < s.majorityWait()
+}
+
+// absence is a period in which a member was absent.
+type absence struct{ began, ended time.Time }
+
+// absentSince returns when the absence of a silent member began. The last absence goes on if a new process has ended it,
+// and has fallen silent at once. Otherwise a member in a crash loop would count for ever, and never vote.
+//
+// The process may have lived for T_fail, and the node and its peers may have needed twice as long to notice its end.
+func (s *State) absentSince(m *member) time.Time {
+	since, last, brief := latest(m.silence.since, m.silence.presentAt), m.lastAbsence, 3*s.config.Fail
+	if last.ended.Sub(m.startedAt) < brief && since.Sub(last.ended) < brief {
+		return last.began
+	}
+	return since
 }
 
 func (s *State) majorityWait() time.Duration { return MajorityWait(s.config.Fail, s.config.Stall) }
@@ -148,6 +164,13 @@ func (s *State) omits(m *member) bool {
 
 // CutOff reports whether the node declares nobody failed, because it is isolated or below its quorum.
 func (s *State) CutOff() bool { return s.standing.cutOff() }
+
+// LostQuorum reports whether the node is below its quorum while a member is silent. Peers that have a quorum may then
+// declare the node failed.
+func (s *State) LostQuorum() bool {
+	return s.standing.belowQuorum &&
+		slices.ContainsFunc(s.unsettled, func(m *member) bool { return m.life != nameOnly && m.silent() })
+}
 
 // Isolated reports whether the node hears fewer than half of the members that count, or none can call it.
 func (s *State) Isolated() bool { return s.standing.isolated }

@@ -28,6 +28,8 @@ type member struct {
 	acceptedAt time.Time
 	// silence describes the calls that have gone unanswered since aliveAt.
 	silence unansweredPeriod
+	// lastAbsence is the absence that the member's last return has ended, unless a verdict came first.
+	lastAbsence absence
 	// badLink is set if the member did not answer the node's last calls, although gossip shows that it was running.
 	badLink bool
 
@@ -188,7 +190,7 @@ func (s *State) recent(m *member, age time.Duration) bool {
 func (s *State) prove(m *member, row gossip.Row, aged bool) {
 	if m.life = proven; aged {
 		m.beatAt = latest(m.beatAt, s.arrival().Add(-row.Age))
-		m.alive(m.beatAt)
+		s.alive(m, m.beatAt)
 	}
 }
 
@@ -213,7 +215,7 @@ func (s *State) readEntry(m *member, e gossip.DigestEntry, row gossip.Row, aged 
 	m.generation, m.heartbeat, m.decides = e.Generation, e.Heartbeat, e.AppVersion == gossip.AppVersionDeciding
 	if aged {
 		m.beatAt = s.arrival().Add(-row.Age)
-		m.alive(m.beatAt)
+		s.alive(m, m.beatAt)
 	}
 	m.badLink = m.badLink && m.life != restarted
 	return true
@@ -259,7 +261,7 @@ func (s *State) readRow(m *member, e gossip.DigestEntry, row gossip.Row, columns
 }
 
 // alive records that the member was up at the given time.
-func (m *member) alive(at time.Time) {
+func (s *State) alive(m *member, at time.Time) {
 	m.aliveAt = latest(m.aliveAt, at)
 	if !m.silent() || !m.aliveAt.After(m.silence.since) {
 		return
@@ -267,7 +269,11 @@ func (m *member) alive(at time.Time) {
 	if m.silence.accusing {
 		m.rowAt = time.Time{} // its row dates from before its silence, so it must not count as a vote
 	}
-	m.silence, m.badLink = unansweredPeriod{}, true
+	var ended absence
+	if m.active() {
+		ended = absence{s.absentSince(m), s.now}
+	}
+	m.silence, m.lastAbsence, m.badLink = unansweredPeriod{}, ended, true
 }
 
 // answered records that a member has answered a call. An answer alone does not undo a verdict, because only the
@@ -275,7 +281,7 @@ func (m *member) alive(at time.Time) {
 func (s *State) answered(a gossip.Address) {
 	if m := s.members[a]; m != nil && !m.buried && (!m.ended() || m.recovering()) {
 		s.unsettle(m)
-		m.alive(s.now)
+		s.alive(m, s.now)
 		m.life, m.answeredAt, m.badLink = max(m.life, proven), s.now, false
 	}
 }

@@ -121,8 +121,8 @@ func (c *cluster) play(t *testing.T, d *datadriven.TestData) string {
 		}
 		c.deliver(n, m)
 	case "doubts":
-		_, tells := c.find(args[0]).state.ToProbe()
-		fmt.Fprintln(&c.out, tells)
+		_, accused := c.find(args[0]).state.ToProbe()
+		fmt.Fprintln(&c.out, accused > 0)
 	case "verdicts":
 		v := c.find(args[0]).state.Verdicts()
 		fmt.Fprintf(&c.out, "cut off: %v, hears %d of %d\n", v.CutOff, v.Hears, v.Of)

@@ -45,9 +45,6 @@ type unansweredPeriod struct {
 	cause    Cause
 }
 
-// absentSince returns when the member's absence began, which decides how long it counts. See [State.counts].
-func (t *unansweredPeriod) absentSince() time.Time { return latest(t.since, t.presentAt) }
-
 func (m *member) silent() bool { return !m.silence.since.IsZero() }
 
 // silentFor returns how long a member has left the node's calls unanswered, or 0 if it is not silent.
@@ -114,6 +111,25 @@ func (s *State) Doubtful(a gossip.Address) bool {
 	return m == nil || m.silent() || m.badLink || !m.active()
 }
 
+// Missing reports whether a member is accused, by the node or another member, and has given no sign of life for T_fail.
+// Lost messages cause many accusations too, but gossip then keeps bringing the member's heartbeats.
+func (s *State) Missing(a gossip.Address) bool {
+	m := s.members[a]
+	return m != nil && m.active() && (m.accused() || m.silence.accusing) && s.now.Sub(m.aliveAt) >= s.config.Fail
+}
+
+// Accuses reports whether the node suspects a in its own row.
+func (s *State) Accuses(a gossip.Address) bool {
+	return s.members[a] != nil && s.members[a].silence.accusing
+}
+
+// NeedsCall reports whether a verdict about a missing member waits for a call of the node: one that lets the node accuse
+// it, or one after the members have agreed.
+func (s *State) NeedsCall(a gossip.Address) bool {
+	m := s.members[a]
+	return s.Missing(a) && (!m.silence.accusing || m.silence.agreedAt.After(m.silence.lastCall))
+}
+
 // Unreachable reports whether a verdict about a member is near, because TCP probes get no connection to it. It is false
 // after the verdict, and after [Config.Stall], because the member may by then be back behind a slow link.
 func (s *State) Unreachable(a gossip.Address) bool {
@@ -129,7 +145,7 @@ func (s *State) Woke() time.Time { return s.stallEndedAt }
 // like a dead machine.
 func (s *State) WantsKnock(late Unanswered) bool {
 	m := s.members[late.Node]
-	return s.config.Outage < s.config.Stall && m != nil && (m.active() || m.recovering()) && !m.accepts() &&
+	return (s.config.Outage < s.config.Stall || s.config.Witness) && m != nil && (m.active() || m.recovering()) && !m.accepts() &&
 		!s.lost(m) && late.Called.After(m.aliveAt) && (!late.Routine || !s.excused(m))
 }
 

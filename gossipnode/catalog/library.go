@@ -41,6 +41,12 @@ func LibraryStall(t protocol.Timing) time.Duration { return 3 * t.Fail }
 // survives a network outage of 2 s.
 func LibraryOutage(t protocol.Timing) time.Duration { return t.Fail * 5 / 4 }
 
+// OrderlyOutage returns the shortest [Voting.Outage] with which the small side of a partition stops being ready before
+// the large side declares it failed. The small side needs T_fail, and the heartbeats and rounds in which it finds out.
+func OrderlyOutage(t protocol.Timing) time.Duration {
+	return 3 * max(t.Fail, 10*t.Heartbeat, 10*t.Gossip)
+}
+
 // libraryBound returns the library's worst-case detection time: from a death until all healthy members have their
 // verdict. It includes the full Stall, because a dead member may look stalled. The rest is the time to find that
 // member behind other unhealthy ones, to probe each of them, and to spread the votes.

@@ -33,9 +33,14 @@ func (v Voting) Scaled(speed float64) Voting {
 
 // Timeouts returns the Outage and the Stall with which voting nodes run. An Outage that is not set follows a Stall
 // that is. Otherwise the library's timeouts keep their default ratios to T_fail, and those of a gossip protocol equal it.
+// With a quorum, the library's Outage is as long as its Stall: see [OrderlyOutage].
 func (p Parameters) Timeouts() (outage, stall time.Duration) {
 	if StyleOf(p.Protocol) == Library {
-		outage = cmp.Or(p.Outage, p.Stall, LibraryOutage(p.Timing))
+		usual := LibraryOutage(p.Timing)
+		if p.Quorum > 0 {
+			usual = LibraryStall(p.Timing)
+		}
+		outage = cmp.Or(p.Outage, p.Stall, usual)
 		return outage, cmp.Or(p.Stall, max(outage, LibraryStall(p.Timing)))
 	}
 	stall = cmp.Or(p.Stall, p.Timing.Fail)

@@ -16,6 +16,7 @@ import (
 
 	"gossiprpc/gossipnode/agent"
 	"gossiprpc/gossipnode/agreement"
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/process"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/internal/gossip"
@@ -252,6 +253,10 @@ func (c Config) cluster(l net.Listener) (*Cluster, error) {
 		return nil, err
 	}
 	node := c.node()
+	if want := catalog.OrderlyOutage(node.Timing); c.Quorum > 0 && node.Outage < want {
+		log.Warn("Outage is too short for Quorum: in a partition, both sides may be ready at once",
+			"member", self, "outage", node.Outage, "want", want)
+	}
 	node.Self, node.ClusterID, node.Random = self, gate.ClusterID(), rand.Uint64()
 	for _, seed := range c.others(string(self)) {
 		node.Seeds = append(node.Seeds, gossip.Address(seed))

@@ -125,7 +125,8 @@ func (n *Node) Reached(a gossip.Address) bool {
 // Agree and Quiet, and with defaults for Stall, Outage and Recover. Other protocols are returned unchanged.
 func (c Config) Resolved() Config {
 	if spec, _ := catalog.ByName(c.Protocol); catalog.StyleOf(spec) == catalog.Library {
-		c.Outage, c.Stall = catalog.Parameters{Protocol: spec, Timing: c.Timing, Stall: c.Stall, Outage: c.Outage}.Timeouts()
+		given := catalog.Parameters{Protocol: spec, Timing: c.Timing, Stall: c.Stall, Outage: c.Outage, Quorum: c.Quorum}
+		c.Outage, c.Stall = given.Timeouts()
 		c.Protocol, c.Agree, c.Quiet = catalog.LibrarySchedule.Name, true, true
 		c.Recover = cmp.Or(c.Recover, c.Timing.Fail)
 	}

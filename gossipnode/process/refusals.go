@@ -82,7 +82,7 @@ func (p *Machine) isStrayCallBack(to gossip.Address, m machine.Message) bool {
 // answerAsMember returns the answer to a message that the node accepts. It is empty outside the library.
 func (p *Machine) answerAsMember(m machine.Message) machine.Answer {
 	if l := p.node.Library; l != nil {
-		return machine.Answer{Gap: l.Gap(m.Message), By: l.Responder(m.From, m.Message)}
+		return machine.Answer{Gap: l.Gap(m.From, m.Message), By: l.Responder(m.From, m.Message)}
 	}
 	return machine.Answer{}
 }

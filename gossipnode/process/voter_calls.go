@@ -99,5 +99,7 @@ func (p *Machine) knocked(e machine.Ended) {
 		return
 	}
 	cause := e.Error.Cause
-	p.feed(protocol.Failed{ID: id, Refused: cause == machine.Refused, Unreachable: cause == machine.Unreachable})
+	p.feed(protocol.Failed{
+		ID: id, Refused: cause == machine.Refused, Unreachable: cause == machine.Unreachable, Dropped: cause == machine.Exhausted,
+	})
 }

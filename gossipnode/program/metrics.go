@@ -15,7 +15,9 @@ var (
 	monitorKind    = metrics.Gauge("gossip_node_monitor_up", "0 if the last call to the monitor got no answer, otherwise 1.")
 	providerKind   = metrics.Gauge("gossip_node_provider_up", "0 if the last call to the provider got no answer, otherwise 1.")
 	verdictsKind   = metrics.Gauge("gossip_node_members", "Members of the cluster by this node's verdict. Only with --agree or swim.", "verdict")
-	cutOffKind     = metrics.Gauge("gossip_node_cut_off", "1 if the node hears fewer than half of the members, otherwise 0. Only with --agree; always 0 with swim.")
+	cutOffKind     = metrics.Gauge("gossip_node_cut_off",
+		"1 while the node declares nobody failed: it waits for a majority, is below its quorum, or no peer can call it. "+
+			"Always 0 with swim.")
 	heartbeatsKind = metrics.Counter("gossip_node_heartbeats_total", "The node's own heartbeat counter.")
 	messagesKind   = metrics.Counter("gossip_node_messages_total", "Messages, counted as in the original.")
 	sentKind       = metrics.Counter("gossip_node_sent_bytes_total", "Bytes of requests sent to other nodes.")

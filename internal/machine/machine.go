@@ -67,6 +67,7 @@ const (
 	Unexplained Cause = iota // such as no answer in time, no route, or an unknown name
 	Refused                  // the other computer has refused the connection
 	Unreachable              // a [Knock] has got no connection in time
+	Exhausted                // the caller's own machine has no file descriptor or port left
 )
 
 func (e *CallError) Error() string { return e.Text }

@@ -21,7 +21,7 @@ const (
 // Edition numbers the rules of the machines. It rises when their effects change, including printed text, so that a
 // replay can tell other rules from a damaged record. A replay takes the timer events from the record, so it can miss a
 // change that only sets a timer earlier.
-const Edition = 11
+const Edition = 12
 
 // Header describes the process that a recording is from.
 type Header struct {

@@ -36,7 +36,7 @@ type SettledHandler interface {
 // Verdicts is the answer to the extension getVerdicts: what a node that decides by itself holds the
 // members of its cluster for.
 type Verdicts struct {
-	CutOff  bool // it hears fewer than half of the members, and declares nobody failed
+	CutOff  bool // it declares nobody failed: it waits for a majority, is below its quorum, or none can call it
 	Hears   int  // members that it hears, itself included
 	Of      int  // members that it should hear
 	Members []Verdict

@@ -24,8 +24,12 @@ type call struct {
 type purpose struct {
 	// alwaysCounts is set if a failure counts against the peer even when the link to it is known to be bad.
 	alwaysCounts bool
+	// expectsSilence is set if the target is missing, or follows a run of silent members.
+	expectsSilence bool
 	// expired is set once the call has counted as failed, although it may still get its answer. See expireCalls.
 	expired bool
+	// unsent is set if the call may be waiting for a file descriptor or a port, so that it is not the peer that is late.
+	unsent bool
 	// isSearch is set if the target may well not answer, such as a seed, a stranger or a member that failed long ago.
 	isSearch bool
 	// callsBack is set if the call only checks that a message's sender can be called. See callback.go.
@@ -42,8 +46,6 @@ type purpose struct {
 	roll uint32
 	// knockFor is nonzero if this call is a TCP probe. It is the start time of the late call that the probe checks, if any.
 	knockFor time.Duration
-	// knockedAt is when the node last sent a TCP probe because this call was late.
-	knockedAt time.Duration
 }
 
 // callOutcome is how a call has ended.
@@ -52,7 +54,7 @@ type callOutcome uint8
 const (
 	answered callOutcome = iota
 	failed
-	dropped     // the call was not made, because too many were pending
+	dropped     // the call was not made, because too many were pending, or the machine lacked a resource
 	unsupported // the peer does not know this kind of message
 	refused     // no process listens, or another node has answered
 	unreachable // a TCP probe got no connection
@@ -63,6 +65,15 @@ func (n *Voter) track(id uint64, p purpose) {
 	if id != 0 {
 		n.purposes[id] = p
 	}
+}
+
+// trackProbe is like track, for a call that checks whether a member runs. The rounds avoid a member that is expected to be
+// silent. Otherwise they would spend their few calls on a lost rack, and spread no votes.
+func (n *Voter) trackProbe(id uint64, to gossip.Address, p purpose) {
+	if e := n.Peer(to); e != nil && p.expectsSilence {
+		e.Avoid()
+	}
+	n.track(id, p)
 }
 
 // untrack returns a call that has ended, and its outcome.
@@ -166,14 +177,23 @@ func (n *Voter) waitsFor(peer gossip.Address, age time.Duration) bool {
 	return false
 }
 
+// onTime reports whether a call is no TCP probe, and is not late yet.
+func (n *Voter) onTime(c call) bool { return c.knockFor == 0 && !n.late(c) }
+
 // calling reports whether a call to the peer is pending and not late yet.
 func (n *Voter) calling(peer gossip.Address) bool {
+	return n.countCalls(func(c call) bool { return c.To == peer && n.onTime(c) }) > 0
+}
+
+// targets returns the targets of the pending calls for which chosen is true.
+func (n *Voter) targets(chosen func(call) bool) map[gossip.Address]bool {
+	all := map[gossip.Address]bool{}
 	for _, c := range n.calls {
-		if c.To == peer && c.knockFor == 0 && !n.late(c) {
-			return true
+		if chosen(c) {
+			all[c.To] = true
 		}
 	}
-	return false
+	return all
 }
 
 // countCalls returns the number of pending calls for which chosen is true.

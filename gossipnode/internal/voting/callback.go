@@ -48,6 +48,7 @@ const maxCallBacks = 64
 // screen handles a peer's message, now or when the peer has answered a call back.
 func (n *Quiet) screen(from gossip.Address, m gossip.Message) {
 	n.incoming.calledAt = n.clock
+	n.noteStranger(from)
 	switch g, ok := m.(gossip.Gossip); {
 	case IsCallBack(m): // it needs only its answer
 	case ok && isReferral(g) && !n.Leaving() && n.watches(from):

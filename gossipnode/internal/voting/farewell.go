@@ -13,7 +13,8 @@ import (
 // that are leaving too refuse it. A peer that acknowledges it and leaves later passes it on with its own farewell.
 //
 // A seed lists a new node before that node knows the seed. So a node that no member has answered also tells the other
-// addresses that it has called.
+// addresses that it has called. A member of the library calls before it lists a node, so a quiet node tells its callers
+// instead. If it has had none, its name may lead to another process, or be that of one that has failed.
 
 // farewellFanout is how many peers a node tells that it leaves. They tell the others.
 const farewellFanout = 8
@@ -37,9 +38,9 @@ type farewell struct {
 	giveUpAt time.Duration
 }
 
-// noteStranger records a call that has reached its target, or may yet do so.
+// noteStranger records an address that may take the node in, although it is no member.
 func (n *Voter) noteStranger(a gossip.Address) {
-	if f := &n.farewell; n.Peer(a) == nil && !slices.Contains(f.strangers, a) {
+	if f := &n.farewell; a != n.self && n.Peer(a) == nil && !slices.Contains(f.strangers, a) {
 		f.strangers = append(f.strangers[max(0, len(f.strangers)+1-maxSeedCalls):], a)
 	}
 }
@@ -51,7 +52,9 @@ func (n *Voter) leave() {
 	}
 	n.markOwnDeparture()
 	for _, c := range n.sortedCalls(anyCall) {
-		n.noteStranger(c.To)
+		if n.quiet == nil {
+			n.noteStranger(c.To)
+		}
 	}
 	n.Stop()
 	clear(n.purposes)

@@ -1,7 +1,6 @@
 package voting
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -10,11 +9,9 @@ import (
 )
 
 const (
-	// maxProbes limits how many silent members a node calls at each heartbeat. On an overloaded machine many are
+	// maxProbes limits how many silent members a node calls again at each heartbeat. On an overloaded machine many are
 	// silent, and calls to all of them would keep it overloaded.
 	maxProbes = 3
-	// maxKnocks limits the TCP probes that are pending at once. Overdue probes do not count.
-	maxKnocks = 8
 	// extraTargets is how many extra peers a node gossips with at each heartbeat while it suspects a member.
 	extraTargets = 3
 )
@@ -28,27 +25,17 @@ type Knock struct {
 	Within time.Duration
 }
 
-// knock sends TCP probes to the targets of these late calls, up to maxKnocks at once. Calls that have waited longest
-// for a probe come first.
+// knock sends a TCP probe to the target of each of these late calls, unless one is pending and not overdue. The probes
+// need no limit: a dead machine gets none of them, and one that runs gets only one.
 func (n *Voter) knock(late []call) {
 	if len(late) == 0 {
 		return
 	}
-	slices.SortStableFunc(late, func(a, b call) int { return cmp.Compare(a.knockedAt, b.knockedAt) })
-	var knocking []gossip.Address
-	for _, c := range n.calls {
-		if c.knockFor > 0 && n.clock-c.At <= n.answerWindow(c.To) { // overdue probes do not count
-			knocking = append(knocking, c.To)
-		}
-	}
+	knocking := n.targets(func(c call) bool { return c.knockFor > 0 && n.clock-c.At <= n.answerWindow(c.To) })
 	for _, c := range late {
-		if len(knocking) < maxKnocks && !slices.Contains(knocking, c.To) {
-			knocking = append(knocking, c.To)
-			n.knockAt(c.To, c.At, n.knockTimeout(c.To))
-		}
-		if slices.Contains(knocking, c.To) {
-			c.knockedAt = n.clock
-			n.track(c.id, c.purpose)
+		if !knocking[c.To] {
+			knocking[c.To] = true
+			n.knockAt(c.To, c.At, n.knockTimeout(c))
 		}
 	}
 }
@@ -62,7 +49,7 @@ func (n *Voter) knockAt(peer gossip.Address, called, within time.Duration) {
 }
 
 // knockEnded handles the outcome of a TCP probe. If the probe got no connection, the late call that it checks counts
-// as unanswered too.
+// as unanswered too. If the node's own machine could not open one, the late call may be waiting for the same reason.
 func (n *Voter) knockEnded(c call, o callOutcome) {
 	switch o {
 	case answered:
@@ -70,34 +57,46 @@ func (n *Voter) knockEnded(c call, o callOutcome) {
 	case refused, unreachable:
 		n.decide(agreement.Unanswered{Node: c.To, Called: n.instant(c.knockFor)})
 		n.decide(n.asUnanswered(c, o))
+	case dropped:
+		for id, late := range n.calls {
+			if late.To == c.To {
+				late.unsent = true
+				n.track(id, late.purpose)
+			}
+		}
 	}
 }
 
 // pursueSilent probes the members that may have failed. If the node suspects any of them, it may also send extra
 // gossip to spread its vote.
 func (n *Voter) pursueSilent() {
-	silent, urgent := n.state.ToProbe()
+	silent, accused := n.state.ToProbe()
 	n.probeSilent(silent)
-	// Skip the extra gossip if there is a round at every heartbeat anyway. It would only add load: with 128 members
-	// on one machine, it made further members unresponsive.
-	if urgent && n.timing.Gossip > n.timing.Heartbeat {
+	// A round at every heartbeat needs no extra gossip. It would only add load: with 128 members on one machine, it made
+	// further members unresponsive. After the loss of a large part of the ring, however, the rounds call the same few peers.
+	many := accused > max(maxProbes, n.Known()/8) && !n.overloaded()
+	if many || accused > 0 && n.timing.Gossip > n.timing.Heartbeat {
 		n.gossipExtra(silent)
 	}
 }
 
-// probeSilent calls up to maxProbes of the silent members. It continues after the one that it called last, so that
-// all get their turn.
+// probeSilent calls the silent members whose verdicts need a call, and up to maxProbes of the others. While answers are
+// slow, that limit applies to all of them. It continues after the one that it called last, so that all get their turn.
 func (n *Voter) probeSilent(silent []gossip.Address) {
-	due := slices.DeleteFunc(slices.Clone(silent), n.calling)
+	calling := n.targets(n.onTime)
+	due := slices.DeleteFunc(slices.Clone(silent), func(a gossip.Address) bool { return calling[a] })
 	next, called := slices.BinarySearch(due, n.lastProbed)
 	if called {
 		next++
 	}
-	for i := range min(maxProbes, len(due)) {
-		n.lastProbed = due[(next+i)%len(due)]
+	for i, a := range slices.Concat(due[next:], due[:next]) {
+		if i < maxProbes {
+			n.lastProbed = a
+		} else if n.overloaded() || !n.state.NeedsCall(a) {
+			continue
+		}
 		n.Count()
-		id := n.sendOwnEntry(n.lastProbed)
-		n.track(id, purpose{alwaysCounts: true})
+		n.trackProbe(n.sendOwnEntry(a), a, purpose{alwaysCounts: true, expectsSilence: n.state.Missing(a)})
 	}
 }
 

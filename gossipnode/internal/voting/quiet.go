@@ -26,6 +26,8 @@ import (
 type Quiet struct {
 	*Voter
 	schedule bounds.Schedule
+	// hasQuorum is set if [catalog.Voting.Quorum] is.
+	hasQuorum bool
 	// away holds, for each peer that is not running, the time from which it may have missed gossip. See tellReturned.
 	away     map[gossip.Address]time.Duration
 	roll     majorityCheck
@@ -72,7 +74,7 @@ const maxWaiting = 2
 
 // NewQuiet returns the strategy of a library's node. wall is what the wall clock shows now.
 func NewQuiet(core protocol.Core, c catalog.Config, now, wall time.Time) *Quiet {
-	q := &Quiet{schedule: c.Protocol.Schedule(), seedPass: seedPass{first: c.Seed}}
+	q := &Quiet{schedule: c.Protocol.Schedule(), hasQuorum: c.Quorum > 0, seedPass: seedPass{first: c.Seed}}
 	q.Voter, q.search.aliases = newVoter(core, c, now, q), map[gossip.Address]bool{}
 	q.gossiper.Standalone(maxWaiting)
 	q.away, q.lastCalls = map[gossip.Address]time.Duration{}, map[gossip.Address]peerContactTimes{}
@@ -341,7 +343,10 @@ func (n *Quiet) readSummary(from gossip.Address, s gossip.Summary) {
 	n.noteSummary(from, s.Mark)
 	if s.Mark == n.ownMark() {
 		// The fault may have lasted for a heartbeat longer than the probation knows, and held up this summary.
-		n.confirm(from, n.clock-n.timing.Heartbeat)
+		// A summary does not show that its sender is about to declare the node failed, which a quorum must rule out.
+		if !n.hasQuorum {
+			n.confirm(from, n.clock-n.timing.Heartbeat)
+		}
 	} else if (s.Mark != emptyMark || n.Peer(from) == nil) && n.gossiper.Regreet(from) {
 		n.differedAt = n.clock
 	}
@@ -369,8 +374,8 @@ func (n *Quiet) Ended(ended protocol.Call, outcome protocol.Event) {
 		return
 	}
 	n.countRoll(c, o)
-	n.walk.ended(c, o)
 	n.wakeBehindGap(c, o)
+	n.walk.ended(c, o)
 	if c.gap && o == answered && c.by.Standing != gossip.Inside {
 		n.incoming.lastDueAt = n.clock
 	}
@@ -386,7 +391,7 @@ func (n *Quiet) Ended(ended protocol.Call, outcome protocol.Event) {
 		n.joining.down[c.To] = true
 	}
 	n.callEnded(c, o)
-	if c.confirms && o == answered && !c.gap {
+	if c.confirms && o == answered && (!c.gap || c.by.Standing == gossip.Inside) {
 		n.confirm(c.To, c.At)
 	}
 	n.finishJoining()

@@ -1,6 +1,7 @@
 package voting
 
 import (
+	"slices"
 	"time"
 
 	"gossiprpc/internal/gossip"
@@ -13,6 +14,9 @@ import (
 //
 // Only peers that the node itself considers alive have a say. After an even split, both halves therefore stay ready
 // while they hold each other back.
+//
+// A node with a quorum must not act while any peer acts in its place. So it needs all of its peers, also those that it
+// holds back itself, and it does not give up while one of them says that it leaves the node out.
 
 // probation is the state of a node that may have been declared failed.
 type probation struct {
@@ -48,10 +52,11 @@ func (n *Quiet) Accepted() bool {
 	return n != nil && !n.Leaving() && n.joining == nil && n.probation == nil && !n.expectsVerdict()
 }
 
-// expectsVerdict reports whether the node is isolated, has just been stalled for T_fail, or is distrusted by most peers.
+// expectsVerdict reports whether the node is isolated, has lost its quorum, has just been stalled for T_fail, or is
+// distrusted by most peers.
 func (n *Quiet) expectsVerdict() bool {
 	anyDistrust := n.omittedAt > max(n.clock-n.stall, 0) || n.state.Accused()
-	return n.state.Isolated() || n.clock-n.reviewedAt >= n.timing.Heartbeat+n.timing.Fail ||
+	return n.state.Isolated() || n.state.LostQuorum() || n.clock-n.reviewedAt >= n.timing.Heartbeat+n.timing.Fail ||
 		anyDistrust && n.mostPeers(n.distrusts)
 }
 
@@ -99,7 +104,13 @@ func (n *Quiet) reviewProbation() {
 func (n *Quiet) continueProbation() {
 	p := n.probation
 	unconfirmed := func(a gossip.Address) bool { return !p.confirmed[a] && a != n.listener.Address }
-	if !n.mostPeers(unconfirmed) || n.clock-p.since >= probationFactor*n.timing.Fail {
+	open, expired := n.mostPeers(unconfirmed), n.clock-p.since >= probationFactor*n.timing.Fail
+	if n.hasQuorum {
+		open = len(n.state.Recovering()) > 0 ||
+			slices.ContainsFunc(n.state.Watched(), func(a gossip.Address) bool { return a != n.self && unconfirmed(a) })
+		expired = expired && n.clock-n.omittedAt >= n.stall
+	}
+	if !open || expired {
 		n.probation = nil
 		return
 	}

@@ -62,6 +62,10 @@ func (n *Voter) lateAfter(peer gossip.Address) time.Duration {
 	return max(catalog.AnswerWait(n.timing), n.answerWindow(peer))
 }
 
+// overloaded reports whether answers take longer than a heartbeat. Silent members are then likely to be busy too, so
+// the node makes only a few calls at a time.
+func (n *Voter) overloaded() bool { return n.lag() > n.timing.Heartbeat }
+
 // behind reports whether the node has a backlog, or is building one up because answers take longer than a round.
 func (n *Voter) behind() bool { return n.backlogged() || n.lag() > n.timing.Gossip && n.congested() }
 
@@ -76,13 +80,13 @@ func (n *Voter) answerWindow(peer gossip.Address) time.Duration {
 	return max(n.timing.Fail/12, n.answerTime(peer)+4*n.lag())
 }
 
-// knockTimeout returns the timeout of a TCP probe. It is longer for a peer that has never answered, which may be far
-// away.
-func (n *Voter) knockTimeout(peer gossip.Address) time.Duration {
-	if _, known := n.quickest[peer]; !known {
-		return max(n.answerWindow(peer), n.timing.Fail/4)
+// knockTimeout returns the timeout of a TCP probe for a late call. It is longer for a peer that has never answered, which
+// may be far away. If that peer has probably failed, the first probe is short all the same, and the next ones correct it.
+func (n *Voter) knockTimeout(late call) time.Duration {
+	if _, known := n.quickest[late.To]; known || late.expectsSilence && !n.state.Accuses(late.To) {
+		return n.answerWindow(late.To)
 	}
-	return n.answerWindow(peer)
+	return max(n.answerWindow(late.To), n.timing.Fail/4)
 }
 
 // expiresAt gives a call one round, but at least [catalog.AnswerWait]. Its answer still counts after that.
@@ -114,7 +118,8 @@ func (n *Voter) congested() bool {
 			continue // most searches are never answered, and must not hold up calls to members
 		}
 		due := n.clock-c.At+n.timing.Heartbeat/2 >= n.answerTime(c.To)
-		if due && (!n.state.Doubtful(c.To) || n.lag() > n.timing.Heartbeat) {
+		expected := !c.expectsSilence && !n.state.Doubtful(c.To) && !n.state.Missing(c.To)
+		if due && (expected || n.overloaded()) {
 			waiting++
 		}
 	}

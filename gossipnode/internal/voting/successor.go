@@ -19,6 +19,8 @@ import (
 type successorWalk struct {
 	// ahead lists the members that the walk may still call, in order.
 	ahead []gossip.Address
+	// unanswered lists the members that the walk has called after the farthest one that has answered.
+	unanswered []gossip.Address
 	// call is the ID of the walk's latest call, or 0 if it has made none.
 	call uint64
 	// peer and at are the target and the start time of the walk's latest call.
@@ -54,8 +56,11 @@ func (n *Quiet) precedes(a gossip.Address, running []gossip.Address) bool {
 // target. The node must be quiet, and have at least one other running peer.
 func (n *Voter) routine(c call) bool { return n.quiet != nil && n.quiet.watched > 1 && !c.alwaysCounts }
 
+// walkGrowth is how many more members a step of a walk calls for each accused member in a run of silent ones.
+const walkGrowth = 8
+
 // continueWalk sends the summary to the next member of the walk, unless the previous call is pending and not overdue
-// yet.
+// yet. In a run of silent members it calls several at once, so that it soon finds the end of a lost rack.
 func (n *Quiet) continueWalk() {
 	w := &n.walk
 	if _, waiting := n.purposes[w.call]; waiting {
@@ -64,18 +69,30 @@ func (n *Quiet) continueWalk() {
 		}
 		w.gap = true
 	}
-	if len(w.ahead) == 0 {
-		return
+	run := 0
+	for _, a := range w.unanswered {
+		if n.state.Accuses(a) {
+			run++
+		}
 	}
-	covers := w.peer != ""
-	w.peer, w.at, w.ahead = w.ahead[0], n.clock, w.ahead[1:]
-	w.call = n.sendSummary(w.peer)
-	n.track(w.call, purpose{alwaysCounts: covers})
+	if len(w.unanswered) < 2 || n.overloaded() {
+		run = 0
+	}
+	count := min(1+walkGrowth*run, len(w.ahead))
+	for _, a := range w.ahead[:count] {
+		covers := w.peer != ""
+		w.peer, w.at, w.unanswered = a, n.clock, append(w.unanswered, a)
+		w.call = n.sendSummary(a)
+		n.trackProbe(w.call, a, purpose{alwaysCounts: covers, expectsSilence: run > 0})
+	}
+	w.ahead = w.ahead[count:]
 }
 
-// ended handles the outcome of the walk's latest call, and ignores other calls. The walk is finished when a member
-// answers without a gap.
+// ended handles the outcome of a call. The walk is finished when its latest call is answered without a gap.
 func (w *successorWalk) ended(c call, o callOutcome) {
+	if o == answered {
+		w.unanswered = w.unanswered[slices.Index(w.unanswered, c.To)+1:]
+	}
 	switch {
 	case c.wakes || c.To != w.peer || c.At != w.at:
 	case o != answered:
@@ -91,7 +108,7 @@ func (w *successorWalk) ended(c call, o callOutcome) {
 // A member that has paused its gossip learns of a change when gossip arrives. The silent nodes before it in the ring
 // may be the only ones that would send it any. Without this message, it would miss the vote on their failure.
 func (n *Quiet) wakeBehindGap(c call, o callOutcome) {
-	if o == answered && c.alwaysCounts && c.To == n.walk.peer && c.At == n.walk.at && n.Peer(c.To) != nil && !n.calm() {
+	if o == answered && c.alwaysCounts && slices.Contains(n.walk.unanswered, c.To) && n.Peer(c.To) != nil && !n.calm() {
 		n.Count()
 		n.track(n.Send(c.To, n.GossipFor(c.To)), purpose{wakes: true})
 	}
@@ -100,9 +117,12 @@ func (n *Quiet) wakeBehindGap(c call, o callOutcome) {
 // Gap returns the flag with which the node answers the message m. The sender gets it in [protocol.Delivered]. True asks
 // the sender of a summary to call the next member too, because this node cannot reach its own successor or has a
 // different member list.
-func (n *Quiet) Gap(m gossip.Message) bool {
+//
+// With a quorum it is also true for a suspected sender, which would otherwise take the answer as the end of its probation.
+func (n *Quiet) Gap(from gossip.Address, m gossip.Message) bool {
 	s, summary := m.(gossip.Summary)
-	return summary && (n.walk.gap || n.walk.lastGap || s.Mark != n.ownMark())
+	status, _ := n.state.Status(from)
+	return summary && (n.walk.gap || n.walk.lastGap || s.Mark != n.ownMark() || n.hasQuorum && status == agreement.Suspicion)
 }
 
 // hasOnlyOwnGap reports whether the node answers a summary with a gap, although it has the sender's member list, and

@@ -170,7 +170,7 @@ func (n *Voter) noteBeat() {
 	n.tendEndpoints()
 	var knocks []call
 	for _, c := range n.sortedCalls(func(c call) bool { return c.knockFor == 0 }) {
-		if n.late(c) && !n.backlogged() {
+		if n.late(c) && !c.unsent && !n.backlogged() {
 			n.decide(n.asUnanswered(c, failed))
 		}
 		if n.clock-c.At >= n.answerWindow(c.To) && n.state.WantsKnock(n.asUnanswered(c, failed)) {
@@ -192,7 +192,9 @@ func (n *Voter) callEnded(c call, o callOutcome) {
 		return
 	}
 	if o == answered {
-		n.noteStranger(c.To)
+		if c.by.Identity == 0 { // the peer is no member of the library
+			n.noteStranger(c.To)
+		}
 		n.noteAnswerTime(c)
 		n.decide(agreement.Answered{Node: c.To})
 		n.noteBacklog(c)
