@@ -49,13 +49,13 @@ groups:
         annotations:
           summary: "Members declared failed: {{ $value }}. The nodes' output names them."
 
-      # Without --quorum a node is cut off for only 30 times --fail, which is a minute under the profile lan.
+      # Without --quorum a node is cut off for only 30 times --fail, which is a minute under the profile lan. So the
+      # alert fires at the first sample, and lasts five minutes.
       - alert: GossipNodeCutOff
-        expr: gossip_node_cut_off == 1
-        for: 15s
+        expr: max_over_time(gossip_node_cut_off[5m]) == 1
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} reaches too few members, or none can call it, so it declares nobody failed."
+          summary: "{{ $labels.instance }} has been cut off: it reached too few members, or none could call it."
 
       # If Prometheus watches several clusters, copy this rule for each, and add its job label to the metric.
       - alert: GossipNodesMissing

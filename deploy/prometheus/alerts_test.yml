@@ -1,6 +1,6 @@
 # Test cases for alerts.yml: promtool test rules alerts_test.yml
 rule_files: [alerts.yml]
-evaluation_interval: 30s
+evaluation_interval: 1m # Prometheus' default
 tests:
   - name: node2 fails after one minute, and returns after three
     interval: 1m
@@ -73,23 +73,24 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: g}
             exp_annotations: {summary: "Members declared failed: 1. The nodes' output names them."}
-      - {eval_time: 1m, alertname: GossipNodeCutOff}
-      - eval_time: 2m
-        alertname: GossipNodeCutOff
-        exp_alerts:
-          - exp_labels: {severity: warning, job: g, instance: c}
-            exp_annotations: {summary: "c reaches too few members, or none can call it, so it declares nobody failed."}
-
-  - name: a node under the profile lan is cut off for only a minute
-    interval: 15s
-    input_series:
-      - {series: 'gossip_node_cut_off{job="g", instance="c"}', values: 0 1 1 1 1 0}
-    alert_rule_test:
+      - {eval_time: 30s, alertname: GossipNodeCutOff}
       - eval_time: 1m
         alertname: GossipNodeCutOff
         exp_alerts:
           - exp_labels: {severity: warning, job: g, instance: c}
-            exp_annotations: {summary: "c reaches too few members, or none can call it, so it declares nobody failed."}
+            exp_annotations: {summary: "c has been cut off: it reached too few members, or none could call it."}
+
+  - name: a node under the profile lan is cut off for only a minute, between two evaluations
+    interval: 15s
+    input_series:
+      - {series: 'gossip_node_cut_off{job="g", instance="c"}', values: 0 1 1 1 0x30}
+    alert_rule_test:
+      - {eval_time: 7m, alertname: GossipNodeCutOff}
+      - eval_time: 1m
+        alertname: GossipNodeCutOff
+        exp_alerts:
+          - exp_labels: {severity: warning, job: g, instance: c}
+            exp_annotations: {summary: "c has been cut off: it reached too few members, or none could call it."}
 
   - name: all nodes die after one minute, the monitor restarts and has forgotten them, and one returns after an hour
     interval: 1m
