@@ -96,10 +96,19 @@ func (s *State) misses(m *member) bool {
 //
 // In a calm cluster of the library only the predecessor calls, and it sends no row. A node whose own calls all fail
 // cannot ask for one. So a caller that the node cannot reach lists all members as alive, until a row says otherwise.
+// Its first calls do not count: they may come from a new process, which the node is about to reach.
 func (s *State) called(from gossip.Address) {
 	by := s.members[from]
 	if by == nil || !by.active() {
 		return
+	}
+	if t := &by.silence; by.silent() {
+		if t.calledAt.IsZero() {
+			t.calledAt = s.now
+		}
+		if s.now.Sub(t.calledAt) < s.config.Fail/2 {
+			return
+		}
 	}
 	for _, m := range s.unsettled {
 		lists := by.silent()

@@ -49,6 +49,7 @@ type groundTruth struct {
 	heardToTheEnd map[string]bool
 
 	membership membershipLog
+	loop       crashLoop
 	// ready holds the readiness of each member of the library after its last step.
 	ready map[string]bool
 
@@ -70,7 +71,7 @@ func newGroundTruth(w *sim.World, patience Patience) *groundTruth {
 		forgotten: map[string]bool{}, died: map[string]time.Duration{}, excused: map[scenario.Excuse]int{},
 		standing: map[string]standingVerdict{}, heardToTheEnd: map[string]bool{},
 		membership: membershipLog{left: map[string]bool{}, everLeft: map[string]bool{}, unheard: map[string]bool{}},
-		ready:      map[string]bool{},
+		ready:      map[string]bool{}, loop: crashLoop{started: map[string]time.Duration{}},
 	}
 	w.Observe(sim.Hooks{
 		Step: t.step, Process: t.process, Input: t.input, Result: t.result, Missed: t.miss, MissedRequest: t.missBeat,
@@ -98,6 +99,9 @@ func (t *groundTruth) typed(args []string) {
 
 func (t *groundTruth) process(at time.Duration, name string, c sim.Change) {
 	t.noteLife(name, c)
+	if c == sim.Started {
+		t.loop.started[name] = at
+	}
 	switch {
 	case c == sim.Ended:
 		t.died[name] = at

@@ -120,6 +120,7 @@ func (p *Player) act(command string, args []string) error {
 			return err
 		}
 	}
+	t.checkLoop(a)
 	t.noteOperation(a)
 	t.acts(a.Verb)
 	if err := p.world.Apply(a); err != nil {

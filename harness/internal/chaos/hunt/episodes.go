@@ -25,10 +25,11 @@ const (
 	MostDie   Kind = "most-die"   // the nodes Who, which are more than half, die at once
 	Dwindle   Kind = "dwindle"    // the nodes Who die, each after the verdict on the last; the first then restarts
 	LongSplit Kind = "long-split" // the nodes Who are cut off for longer than they wait; Number restart, Span apart
+	CrashLoop Kind = "crash-loop" // the nodes Who die; Number of them restart again and again, and live for Span
 )
 
 func episodeKinds() []Kind {
-	return []Kind{Bounce, Exodus, Churn, WrongDate, Absence, SmallSide, MostDie, Dwindle, LongSplit}
+	return []Kind{Bounce, Exodus, Churn, WrongDate, Absence, SmallSide, MostDie, Dwindle, LongSplit, CrashLoop}
 }
 
 // drawEpisodes gives half of the seeds some episodes. It has its own random source.
@@ -54,7 +55,7 @@ func (d *Draft) drawEpisodes(spec protocol.Spec) {
 }
 
 // drawMajority gives a fifth of the seeds a quorum, which is mostly a majority. Without a monitor, a quarter get an
-// episode in which nodes lose their majority. It has its own random source.
+// episode in which nodes lose their majority, and a tenth get a crash loop. It has its own random source.
 func (d *Draft) drawMajority() {
 	r := rand.New(rand.NewPCG(d.Seed, 0x3a10))
 	if r.IntN(5) == 0 {
@@ -62,6 +63,9 @@ func (d *Draft) drawMajority() {
 	}
 	if r.IntN(4) == 0 && !d.Monitored() && d.Nodes > 2 {
 		d.Episodes = append(d.Episodes, d.drawEpisode(r, []Kind{MostDie, Dwindle, LongSplit}[r.IntN(3)]))
+	}
+	if r.IntN(10) == 0 && !d.Monitored() && d.Nodes > 2 {
+		d.Episodes = append(d.Episodes, d.drawEpisode(r, CrashLoop))
 	}
 }
 
@@ -92,6 +96,9 @@ func (d *Draft) drawEpisode(r *rand.Rand, k Kind) Fault {
 		f.Span = span([]time.Duration{d.Timing.Gossip, 5 * d.Timing.Fail}[r.IntN(2)])
 	case MostDie, Dwindle:
 		f.Who = d.some(r, d.Nodes-1-r.IntN((d.Nodes-1)/2))
+	case CrashLoop:
+		f.Who = d.some(r, d.Nodes-1-r.IntN((d.Nodes-1)/2))
+		f.Number, f.Span = 1+r.IntN(len(f.Who)-1), span(d.Timing.Fail-time.Millisecond)
 	case LongSplit:
 		f.Who = d.some(r, d.Nodes/2-r.IntN(2)*r.IntN(d.Nodes/2))
 		f.Number, f.Span = r.IntN(2)*len(f.Who), span(20*d.Timing.Fail/time.Duration(len(f.Who)))
@@ -168,8 +175,22 @@ func (w episodeWriter) episode(f Fault) {
 		}
 		w.sleep(45 * w.d.Timing.Fail)
 		w.say("heal")
+	case CrashLoop:
+		w.crashLoop(f)
 	}
 	w.converge()
+}
+
+// crashLoop lasts for longer than the survivors may wait with their verdicts. At sets the time between two lives.
+func (w episodeWriter) crashLoop(f Fault) {
+	w.end(w.d.Silent, f.Who...)
+	pause, looping := w.d.Timing.Fail+8*f.At, f.Who[:f.Number]
+	for left := 32*w.d.Timing.Fail + 2*w.d.parameters().AgreementBound(len(w.nodes)); left > 0; left -= pause + f.Span {
+		w.sleep(pause)
+		w.say("restart %s", strings.Join(looping, " "))
+		w.sleep(f.Span)
+		w.end(w.d.Silent, looping...)
+	}
 }
 
 func (w episodeWriter) churn(f Fault) {

@@ -41,6 +41,7 @@ func TestEpisodes(t *testing.T) {
 		"a restart while cut off":   {8, Fault{Kind: SmallSide, Who: nodes(6, 8), Span: ms, At: time.Second}},
 		"most die at once":          {8, Fault{Kind: MostDie, Who: nodes(3, 8)}},
 		"a joiner after deaths":     {8, Fault{Kind: Dwindle, Who: nodes(3, 8)}},
+		"a crash loop":              {7, Fault{Kind: CrashLoop, Who: nodes(3, 7), Number: 3, Span: 300 * ms, At: time.Second}},
 		"a long partition":          {8, Fault{Kind: LongSplit, Who: nodes(6, 8), At: time.Second}},
 		"a rollout while cut off":   {8, Fault{Kind: LongSplit, Who: nodes(3, 4), Number: 2, Span: 15 * time.Second, At: time.Second}},
 		"a clock a day ahead":       {4, Fault{Kind: WrongDate, Who: nodes(4, 4), Span: 25 * time.Hour}},

@@ -316,3 +316,26 @@ func TestAnOverloadedVoterIsNotDeclaredFailed(t *testing.T) {
 		})
 	}
 }
+
+// Three of the five dead nodes keep restarting, and die again before they have voted.
+func TestACrashLoopHidesNoDeath(t *testing.T) {
+	needs.Seconds(t)
+	for _, death := range []string{"kill", "unplug"} {
+		for _, tenths := range []time.Duration{1, 4, 7, 9, 12} {
+			for _, pause := range []int{2, 10} {
+				withVoters(t, 7, 0, func(c votingCluster) {
+					c.do(death + " node3..node7")
+					for end := c.player.World().Elapsed() + 36*c.timing.Fail; c.player.World().Elapsed() < end; {
+						c.do(fmt.Sprintf("wait %d; restart node3..node5; sleep %v; %s node3..node5", pause, tenths*c.timing.Fail/10, death))
+					}
+					for _, judge := range nodes(1, 2) {
+						if !c.declared[judge]["node6"] || !c.declared[judge]["node7"] {
+							c.Errorf("%s, lives of %d/10 T_fail, %d apart: %s has declared only %v failed",
+								death, tenths, pause, judge, c.declared[judge])
+						}
+					}
+				})
+			}
+		}
+	}
+}

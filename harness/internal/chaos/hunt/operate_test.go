@@ -61,9 +61,10 @@ func TestLibraryAgain(t *testing.T) {
 // their names alive. In the second, a verdict is about the earlier process of a node that has restarted and cannot
 // call. In the third, a dead node restarts on the small side of a partition, and gives it half of the votes. In the fourth,
 // all survivors restart before their verdicts, and wait for the dead. In the fifth, all who have verdicts leave.
+// In the sixth, restarted nodes cannot find the survivors, which so lack a majority although half of the nodes run.
 func TestPlansThatHaveFailed(t *testing.T) {
 	needs.Seconds(t)
-	for _, seed := range []string{"8400867", "8408015", "8404414", "12102481", "12103850"} {
+	for _, seed := range []string{"8400867", "8408015", "8404414", "12102481", "12103850", "8741901"} {
 		if f, err := Replay(io.Discard, "testdata/chaos-"+seed+".json"); f != nil || err != nil {
 			t.Errorf("seed %s: %v, %v", seed, f, err)
 		}
