@@ -66,8 +66,8 @@ func (s *State) counts(m *member) bool {
 	return !m.silent() || s.now.Sub(s.absentSince(m)) < s.majorityWait()
 }
 
-// absence is a period in which a member was absent.
-type absence struct{ began, ended time.Time }
+// period is a span of time.
+type period struct{ began, ended time.Time }
 
 // absentSince returns when the absence of a silent member began. The last absence goes on if a new process has ended it,
 // and has fallen silent at once. Otherwise a member in a crash loop would count for ever, and never vote.
@@ -96,19 +96,10 @@ func (s *State) misses(m *member) bool {
 //
 // In a calm cluster of the library only the predecessor calls, and it sends no row. A node whose own calls all fail
 // cannot ask for one. So a caller that the node cannot reach lists all members as alive, until a row says otherwise.
-// Its first calls do not count: they may come from a new process, which the node is about to reach.
 func (s *State) called(from gossip.Address) {
 	by := s.members[from]
 	if by == nil || !by.active() {
 		return
-	}
-	if t := &by.silence; by.silent() {
-		if t.calledAt.IsZero() {
-			t.calledAt = s.now
-		}
-		if s.now.Sub(t.calledAt) < s.config.Fail/2 {
-			return
-		}
 	}
 	for _, m := range s.unsettled {
 		lists := by.silent()
@@ -116,8 +107,19 @@ func (s *State) called(from gossip.Address) {
 			lists = by.opinions.vouches(m)
 		}
 		if m.silent() && (m == by || by.decides && lists) {
-			m.silence.presentAt = s.now
+			s.listed(&m.silence)
 		}
+	}
+}
+
+// listed notes that a silent member seems to be present. That counts once it has gone on for T_fail, because the first
+// signs may be those of a new process in a crash loop.
+func (s *State) listed(t *unansweredPeriod) {
+	if s.now.Sub(t.listed.ended) > 2*s.config.Fail {
+		t.listed.began = s.now
+	}
+	if t.listed.ended = s.now; s.now.Sub(t.listed.began) >= s.config.Fail {
+		t.presentAt = s.now
 	}
 }
 

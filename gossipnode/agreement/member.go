@@ -28,8 +28,8 @@ type member struct {
 	acceptedAt time.Time
 	// silence describes the calls that have gone unanswered since aliveAt.
 	silence unansweredPeriod
-	// lastAbsence is the absence that the member's last return has ended, unless a verdict came first.
-	lastAbsence absence
+	// lastAbsence is the absence that the member's last return has ended. See [State.absentSince].
+	lastAbsence period
 	// badLink is set if the member did not answer the node's last calls, although gossip shows that it was running.
 	badLink bool
 
@@ -269,9 +269,11 @@ func (s *State) alive(m *member, at time.Time) {
 	if m.silence.accusing {
 		m.rowAt = time.Time{} // its row dates from before its silence, so it must not count as a vote
 	}
-	var ended absence
+	var ended period
 	if m.active() {
-		ended = absence{s.absentSince(m), s.now}
+		ended = period{s.absentSince(m), s.now}
+	} else if !m.failure.absentSince.IsZero() {
+		ended = period{m.failure.absentSince, s.now}
 	}
 	m.silence, m.lastAbsence, m.badLink = unansweredPeriod{}, ended, true
 }

@@ -35,9 +35,9 @@ type unansweredPeriod struct {
 	// since and lastCall are the start times of the first and the latest unanswered call.
 	since    time.Time
 	lastCall time.Time
-	// calledAt is when the member first called the node in this period.
-	calledAt time.Time
-	// presentAt is when the member last called the node, or a voter that called listed it as alive.
+	// listed is the latest period in which the member kept calling the node, or callers kept listing it as alive. presentAt
+	// is the end of the latest one that has counted: see [State.listed].
+	listed    period
 	presentAt time.Time
 	// agreedAt is when half of the members came to accuse the member. It is zero while fewer do.
 	agreedAt time.Time

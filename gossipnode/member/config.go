@@ -58,7 +58,7 @@ type Config struct {
 	Fail time.Duration
 	// Outage is how long connection attempts to a member may time out before it is declared failed, as after a power
 	// loss, in a partition, or while a virtual machine is frozen. Zero means Stall if that is set, and
-	// otherwise 1.25 times Fail, which is 2.5 s by default.
+	// otherwise 1.25 times Fail, which is 2.5 s by default. With a Quorum it means 3 times Fail.
 	//
 	// A stalled process also looks like an outage once calls have filled its listen backlog, which holds only 128
 	// connections on macOS. Raise Outage if that happens.
@@ -72,6 +72,9 @@ type Config struct {
 	// declares nobody failed and is not ready, however long that lasts. Set it to more than half of your replicas if two
 	// active sides of a partition would do harm. Zero means none: a group without a majority then waits for 30 times
 	// Fail, and goes on by itself. Join does not wait for the quorum, and [Cluster.Forget] does not override it.
+	//
+	// With a Quorum of over half, the small side of a partition stops being ready before the large side declares it failed.
+	// That needs an Outage of at least 3 times Fail, and 30 times Heartbeat and Gossip. A shorter one gets a warning.
 	Quorum int
 
 	// Access restricts who may join. By default anyone who can reach the port may.
@@ -248,7 +251,7 @@ func (c Config) cluster(l net.Listener) (*Cluster, error) {
 		return nil, err
 	}
 	log, flushLog := spool.Logger(c.logger())
-	gate, err := c.Access.gate(self.Name(), log)
+	gate, err := c.Access.gate(self.Name(), log.With("member", string(self)))
 	if err != nil {
 		return nil, err
 	}

@@ -72,7 +72,7 @@ type settings struct {
 	Set              []string `help:"Set a parameter of the cluster's detector, such as cleanup=3 for classic. May be repeated." placeholder:"NAME=VALUE"`
 	command.Intervals
 	Stall        time.Duration      `help:"How long a member may be silent although its machine accepts connections. Needs --agree or --protocol library. The default is --fail, or three times that under library." placeholder:"6s"`
-	Outage       time.Duration      `help:"How long a member's machine may be unreachable: at least --fail, and at most --stall. Needs --agree or --protocol library. The default is the value of --stall if you set it. Otherwise it is --fail, or 1.25 times --fail under library." placeholder:"2.5s"`
+	Outage       time.Duration      `help:"How long a member's machine may be unreachable: at least --fail, and at most --stall. Needs --agree or --protocol library. The default is the value of --stall if you set it. Otherwise it is --fail, but under library 1.25 times --fail, or 3 times with --quorum." placeholder:"2.5s"`
 	Recover      time.Duration      `help:"How long a process that was declared failed must keep answering before it counts as alive again. Needs --agree or --protocol library. The default is 0s, or --fail under library." placeholder:"2s"`
 	Quorum       int                `help:"Declare nobody failed while this node reaches fewer voting nodes, itself included. Needs --agree or --protocol library. By default, a group without a majority goes on by itself after 30 times --fail." placeholder:"N"`
 	Align        bool               `help:"Align rounds with the wall clock. With --no-align they start at connect, as in the original." default:"true" negatable:""`
@@ -204,7 +204,7 @@ func (s settings) checkWaits(own protocol.Spec, timing protocol.Timing) error {
 	case s.Quorum < 0 || s.Quorum > agreement.MaxMembers:
 		return fmt.Errorf("--quorum %d: want 0 for none, or up to %d nodes", s.Quorum, agreement.MaxMembers)
 	}
-	p := catalog.Parameters{Protocol: own, Timing: timing, Stall: s.Stall, Outage: s.Outage}
+	p := catalog.Parameters{Protocol: own, Timing: timing, Stall: s.Stall, Outage: s.Outage, Quorum: s.Quorum}
 	if err := p.CheckTimeouts(); err != nil {
 		return fmt.Errorf("--%w", err)
 	}

@@ -11,9 +11,33 @@
 //  3. A node that reaches fewer voters than [catalog.Voting.Quorum], itself included, is cut off. It declares nobody
 //     failed, however long that lasts.
 //
-// Package agreement does the counting: rule 1 in its decide.go, and the others in its majority.go. This package gives it
-// the evidence, in Voter.decide. Stall and Outage are the timeouts of [catalog.Voting]. A node also says that it is cut
-// off while it waits under rule 2, and while no peer can call it.
+// These rules are the specification. Package agreement does the counting: rule 1 in its decide.go, and the others in its
+// majority.go. This package gives it the evidence, in Voter.decide. Stall and Outage are the timeouts of
+// [catalog.Voting]. A node also says that it is cut off while it waits under rule 2, and while no peer can call it.
+//
+// # Guards
+//
+// The code adds these guards to the rules. Each says which evidence counts, and is named after its function in package
+// agreement, or in this one if it has a receiver.
+//
+//   - unanswered: one failed call is no accusation, unless another member accuses too, or the process hangs.
+//   - noteStall: calls from before a stall of the node itself do not count.
+//   - Voter.backlogged: nor do calls while the node is T_fail behind with its events.
+//   - Voter.knockEnded: nor do calls that wait for a file descriptor or a port of the node's own machine.
+//   - excused: nor do routine calls over a link that is known to be bad, while another member watches the target.
+//   - witnessed: a quiet node must have opened a new connection to any member since the silence began.
+//   - accuses: a vote must be newer than the silence, and must not come from a member that the node accuses.
+//   - accuses: a member that has never heard of the target votes against it, once it has run for T_fail.
+//   - half: members that are declared failed but answer again may vote, and all failed ones then count.
+//   - waitEnds: the wait starts with an earlier accusation by a peer, but at most T_fail before the agreement.
+//   - failed: a call that began after the agreement must have failed too.
+//   - failed: after a wait of more than T_fail, the votes must be recent.
+//   - reachesQuorum: a quorum must have given signs of life since the silence began.
+//   - called: a member is not absent while it calls, or while a caller lists it as alive.
+//   - absentSince: a new process that falls silent at once does not end the absence of its name.
+//   - recovered: a process that was declared failed must keep answering for a while before it returns.
+//
+// No limit on calls delays a verdict, unless answers are slow: see Voter.probeSilent and Quiet.continueWalk.
 //
 // # Reading the package
 //

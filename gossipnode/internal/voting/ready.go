@@ -49,14 +49,14 @@ func (n *Quiet) Ready() bool { return n.Accepted() && !n.state.CutOff() }
 
 // Accepted is like [Quiet.Ready], but does not wait for the quorum.
 func (n *Quiet) Accepted() bool {
-	return n != nil && !n.Leaving() && n.joining == nil && n.probation == nil && !n.expectsVerdict()
+	return n != nil && !n.Leaving() && n.joining == nil && (n.probation == nil || n.state.LostQuorum()) &&
+		!n.expectsVerdict()
 }
 
-// expectsVerdict reports whether the node is isolated, has lost its quorum, has just been stalled for T_fail, or is
-// distrusted by most peers.
+// expectsVerdict reports whether the node is isolated, has just been stalled for T_fail, or is distrusted by most peers.
 func (n *Quiet) expectsVerdict() bool {
 	anyDistrust := n.omittedAt > max(n.clock-n.stall, 0) || n.state.Accused()
-	return n.state.Isolated() || n.state.LostQuorum() || n.clock-n.reviewedAt >= n.timing.Heartbeat+n.timing.Fail ||
+	return n.state.Isolated() || n.clock-n.reviewedAt >= n.timing.Heartbeat+n.timing.Fail ||
 		anyDistrust && n.mostPeers(n.distrusts)
 }
 
@@ -87,7 +87,7 @@ func (n *Quiet) distrusts(a gossip.Address) bool {
 // reviewProbation begins, continues or ends the node's probation. It is called at each heartbeat.
 func (n *Quiet) reviewProbation() {
 	switch {
-	case n.expectsVerdict():
+	case n.expectsVerdict() || n.state.LostQuorum():
 		n.probation = &probation{since: n.clock, confirmed: map[gossip.Address]bool{}}
 		for a, last := range n.lastCalls {
 			// Most peers will send no summary to say that they list the node again.
