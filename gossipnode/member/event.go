@@ -1,12 +1,16 @@
 package member
 
 import (
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strconv"
 	"time"
 
 	"gossiprpc/gossipnode/agreement"
 )
 
-// State says what has last happened to a member.
+// State says what has last happened to a member. In JSON and in logs it is written as its name, such as "failed".
 //
 // Members can disagree about Left and Failed. If a peer leaves, restarts and crashes while one member is cut off, that
 // member keeps it as Left, and all others have it as Failed. Treat both as gone.
@@ -31,6 +35,37 @@ func (s State) String() string {
 		return stateNames[s]
 	}
 	return "unknown"
+}
+
+// MarshalText returns the state's name, or its number if it has no name.
+func (s State) MarshalText() ([]byte, error) {
+	if s < Joined || int(s) >= len(stateNames) {
+		return strconv.AppendUint(nil, uint64(s), 10), nil
+	}
+	return []byte(stateNames[s]), nil
+}
+
+// UnmarshalText reads a state's name or number.
+func (s *State) UnmarshalText(text []byte) error {
+	if i := slices.Index(stateNames[:], string(text)); i >= int(Joined) {
+		*s = State(i)
+		return nil
+	}
+	number, err := strconv.ParseUint(string(text), 10, 8)
+	if err != nil {
+		return fmt.Errorf("member state %q: want one of %v", text, stateNames[Joined:])
+	}
+	*s = State(number)
+	return nil
+}
+
+// UnmarshalJSON reads a state's name or number.
+func (s *State) UnmarshalJSON(data []byte) error {
+	var name string
+	if json.Unmarshal(data, &name) == nil && name != "" {
+		return s.UnmarshalText([]byte(name))
+	}
+	return json.Unmarshal(data, (*uint8)(s))
 }
 
 // states has the State that follows from a verdict.
