@@ -75,7 +75,7 @@ func TestCloseWaitsForASlowLogger(t *testing.T) {
 		config := network.Config("a:5000", "b:5000")
 		config.Logger = slog.New(log)
 		crash(t, join(t, config))
-		if got := strings.Join(log.lines, "\n"); !strings.Contains(got, "verdict") {
+		if got := strings.Join(log.lines, "\n"); !strings.Contains(got, "peer joined") {
 			t.Errorf("after Close the log has %q", got)
 		}
 	})

@@ -59,6 +59,8 @@ type Cluster struct {
 // serve runs the node until the membership ends.
 func (c *Cluster) serve(l net.Listener) {
 	defer c.stop()
+	c.log.Info("started", "member", c.name)
+	c.members.log = c.log
 	c.err = c.agent.Run(c.running, l)
 	c.left = c.running.Err() == nil
 }
@@ -68,6 +70,12 @@ func (c *Cluster) heard(e agreement.Event) {
 	switch e.Kind {
 	case agreement.Full, agreement.CutOff:
 		c.log.Warn(e.String(), "member", c.name)
+	case agreement.Connected:
+		level := slog.LevelInfo
+		if e.GaveUp {
+			level = slog.LevelWarn
+		}
+		c.log.Log(c.running, level, e.String(), "member", c.name)
 	case agreement.Joined, agreement.Returned, agreement.Restarted:
 		select {
 		case c.started <- e.Node:

@@ -1,6 +1,7 @@
 package member
 
 import (
+	"log/slog"
 	"slices"
 	"strings"
 	"sync"
@@ -16,6 +17,9 @@ type memberTable struct {
 	outOfStep chan struct{} // an exchange of metadata may be due
 	exchanged chan struct{} // the result of allTold or lists may have changed
 	met       chan struct{} // closed when another member is known to run
+
+	// log gets a line for each change. It must not block, and is set before the first news arrives.
+	log *slog.Logger
 
 	mu                   sync.Mutex
 	self                 *memberEntry
@@ -38,6 +42,7 @@ func newMemberTable(self Member) *memberTable {
 	return &memberTable{
 		changed: make(chan struct{}, 1), outOfStep: make(chan struct{}, 1), exchanged: make(chan struct{}, 1),
 		met: make(chan struct{}), self: own, members: map[string]*memberEntry{self.Name: own},
+		log: slog.New(slog.DiscardHandler),
 	}
 }
 
@@ -107,6 +112,7 @@ func (t *memberTable) change(e *memberEntry, m Member) {
 	}
 	e.Member = m
 	e.steps++
+	t.log.Info("peer "+m.State.String(), "member", t.self.Name, "peer", m.Name)
 	if m.Alive() {
 		t.meet()
 	}
