@@ -82,7 +82,8 @@ type Member struct {
 	Meta  string    // its [Config.Meta], or what it has set since
 }
 
-// Alive reports whether the member is considered running: its State is Joined, Returned or Updated.
+// Alive reports whether the member is considered running: its State is Joined, Returned or Updated. A short
+// pause makes it false, so build a hash ring from [Cluster.Current] instead.
 func (m Member) Alive() bool { return m.State == Joined || m.State == Returned || m.State == Updated }
 
 // Event is a change of a member.

@@ -43,6 +43,8 @@ type Cluster struct {
 	events  chan Event
 	started chan gossip.Address // members whose host is still to be looked up
 
+	watchers healthWatchers
+
 	listens     net.Addr
 	otherFamily atomic.Bool // see checkSeedFamily
 
@@ -61,6 +63,8 @@ func (c *Cluster) serve(l net.Listener) {
 	defer c.stop()
 	c.log.Info("started", "member", c.name)
 	c.members.log = c.log
+	c.agent.OnStep(c.tellWatchers)
+	defer c.watchers.end()
 	c.err = c.agent.Run(c.running, l)
 	c.left = c.running.Err() == nil
 }
@@ -107,40 +111,21 @@ func (c *Cluster) lookUp() {
 func (c *Cluster) Name() string { return c.name }
 
 // Members returns all members that are known, sorted by name. This member is one of them. Members
-// that failed or left are dropped after a day.
+// that failed or left are dropped after a day. [Cluster.Current] leaves them out at once.
 func (c *Cluster) Members() []Member { return c.members.all() }
 
-// Health says how well a member is connected. Programs can export it as a metric.
-type Health struct {
-	// CutOff reports that this member declares nobody failed. It reaches fewer members than [Config.Quorum], or none can
-	// call it, or it is waiting for a majority.
-	CutOff bool
-	Hears  int // members that it reaches, itself included; a peer drops out after Fail. 1 if none can call it
-	Of     int // members that have not failed or left, itself included
-	// Ready reports that this member's list is complete, and that the others consider it alive as far as it knows. It
-	// is meant for a readiness probe. A member that is alone is ready, unless it is cut off or a running seed does
-	// not take it in. A member that was cut off, stalled or suspected by most others is not ready until half of them
-	// confirm its list.
-	Ready bool
-}
-
-// Health returns the member's health. A member that has ended is cut off, and hears nobody.
-func (c *Cluster) Health() Health {
-	v, err := c.agent.Vitals(c.running)
-	if err != nil || v.Verdicts == nil {
-		return Health{CutOff: true}
-	}
-	return Health{
-		CutOff: v.Verdicts.CutOff, Hears: v.Verdicts.Hears, Of: v.Verdicts.Of,
-		Ready: v.Ready && !c.lockedOut(v) && c.members.lists(v.JoinedAt),
-	}
+// Current returns the members that have neither failed nor left, sorted by name, as memberlist's Members does. This
+// member is one of them. So are suspected members, so a short pause does not change the list. Use it to build a hash
+// ring or to choose a leader.
+func (c *Cluster) Current() []Member {
+	return slices.DeleteFunc(c.Members(), func(m Member) bool { return m.State == Failed || m.State == Left })
 }
 
 // Events returns the channel on which changes of other members arrive. It starts with [Joined] for each member that is
 // already running. All calls return the same channel, which is closed when the membership ends.
 //
 // A slow reader never blocks failure detection. It gets the latest state of each member, and [Event.Missed] counts the
-// changes that were skipped.
+// changes that were skipped. For changes of this member itself, see [Cluster.WatchHealth].
 func (c *Cluster) Events() <-chan Event { return c.events }
 
 // Leave shuts this member down gracefully: the others get [Left] instead of [Failed]. It returns nil once a remaining

@@ -62,6 +62,7 @@ func (c *Cluster) exchange(x metaCall) {
 		c.log.Debug("metadata not exchanged yet", "member", c.name, "peer", x.peer, "err", err)
 	}
 	c.members.ended(x, err == nil, c.config.timing())
+	c.reviewHealth() // the list may be complete now
 }
 
 // ask asks a member for all values that are missing.
@@ -98,6 +99,7 @@ func (c *Cluster) metaChanged(_ context.Context, change wire.MetaChange) error {
 	case string(change.Owner) == c.name:
 		return fmt.Errorf("only %s itself sets its metadata", c.name)
 	case string(change.To) == c.name:
+		defer c.reviewHealth() // the list may be complete afterwards
 		return c.members.update(change)
 	case change.From != change.Owner || !c.members.alive(string(change.To)) || c.send(change.To, change) != nil:
 		return fmt.Errorf("%s does not reach %s", c.name, change.To)
