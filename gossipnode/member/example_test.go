@@ -129,14 +129,19 @@ func Example_splitBrain() {
 		log.Fatal(err)
 	}
 	defer a.Close()
-	fmt.Println("one replica may write:", !a.Health().CutOff)
+	fmt.Println("one replica may write:", a.Health().Ready)
 	config.Seeds = []string{a.Name()}
 	b, err := member.Join(ctx, config)
 	if err != nil {
 		log.Fatal(err)
 	}
 	defer b.Close()
-	fmt.Println("two replicas may write:", !b.Health().CutOff)
+	for health := range b.WatchHealth(ctx) {
+		if health.Ready {
+			fmt.Println("two replicas may write:", health.Ready)
+			break
+		}
+	}
 	// Output:
 	// one replica may write: false
 	// two replicas may write: true
