@@ -12,15 +12,22 @@ import (
 // cluster and impersonate any member.
 type Access struct {
 	// Cluster is the name of the cluster. Calls from other clusters are refused. It keeps clusters
-	// apart that share a network, and is no secret.
+	// apart that share a network, and is no secret. Without it, two clusters merge when one reuses an address of the
+	// other. Do not add it by a rolling update, because old and new members then refuse each other.
 	Cluster string
-	// Networks are the networks whose members may connect. None means all.
+	// Networks are the networks whose members may connect. None means all. Seeds must resolve only to addresses
+	// in them.
 	Networks []netip.Prefix
-	// VerifyNames refuses a caller unless the member name that it claims resolves to its IP address.
+	// VerifyNames refuses a caller unless the member name that it claims resolves to its IP address. If a seed has
+	// IPv4 and IPv6 addresses, each name needs both kinds.
 	VerifyNames bool
 
 	// Cert is a PEM file with the member's certificate. With it all calls use mutual TLS, and a member can claim only
 	// the host names in its certificate. Empty means none. The files are reloaded when they change.
+	//
+	// The certificate must allow both server and client authentication. Its subject alternative names must include the
+	// host of [Config.Name], and each seed name that resolves to this member, without a trailing dot. The error
+	// "tls: certificate required" means that the peer does not trust its CA.
 	Cert string
 	// Key is the PEM file with the private key of Cert.
 	Key string
@@ -30,6 +37,9 @@ type Access struct {
 	// Secret is a shared key from "gossiprpc key" or [NewSecret], an alternative to Cert, Key and CA. With it all
 	// calls use TLS and only holders of the key can connect, but they can impersonate each other. To rotate the key,
 	// give two keys separated by a comma: the first signs, and both are trusted.
+	//
+	// TLS handshakes can overload a single seed with very little CPU while many members start. A Kubernetes Service of
+	// all pods spreads that work, but adds to the steady traffic.
 	Secret string
 	// SecretFile names a file that is used in place of Secret. It is read again when it changes, so the
 	// key can be changed without a restart.

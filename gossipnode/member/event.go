@@ -74,7 +74,8 @@ var states = map[agreement.Kind]State{
 	agreement.Cleared: Returned, agreement.Returned: Returned, agreement.Restarted: Returned,
 }
 
-// Member is what this program knows of a member.
+// Member is what this program knows of a member. To tell a restart from a long pause, put a value into [Config.Meta]
+// that is new at each start.
 type Member struct {
 	Name  string
 	State State

@@ -12,6 +12,25 @@
 //	for e := range cluster.Events() {
 //		fmt.Println(e.Name, e.State)
 //	}
+//
+// The folder example has a complete service, with a hash ring, a leader, a readiness probe and metrics.
+//
+// # The log
+//
+// [Config.Logger] gets a line for each [Event] at Info, such as "peer failed", and a warning for each lasting problem.
+// Single failed calls and the steps of the protocol are at Debug. The key "member" names the member that logs, and
+// "peer" the other one. The keys "why" and "err" give the cause.
+//
+// # Behind a proxy
+//
+//   - Put the proxy's host:port in [Config.Name]. Set [Config.Listener] to the result of [net.Listen] for the port to
+//     which the proxy forwards.
+//   - With a key or a certificate, forward TCP, as nginx's "stream" does.
+//   - Otherwise pass on the request headers Host and X-Gossip-Cluster. In nginx: "proxy_set_header Host $http_host".
+//   - Pass on the HTTP method TELL with any path, and the answer header By. If the proxy drops either of these two,
+//     members fall back to ordinary XML-RPC calls by POST, which cost several times the bytes.
+//   - Add the proxy's address to [Access.Networks] if you use that, and leave [Access.VerifyNames] off.
+//   - A proxy accepts connections for a crashed member, so [Config.Stall] applies to a crash, not [Config.Fail].
 package member
 
 import (
