@@ -9,11 +9,11 @@ import (
 
 // Health says how well a member is connected. Programs can export it as a metric.
 type Health struct {
-	// CutOff reports that this member declares nobody failed. It reaches fewer members than [Config.Quorum], or none can
-	// call it, or it is waiting for a majority.
+	// CutOff reports that this member declares nobody failed. It reaches fewer members than [Config.Quorum], or none
+	// can call it, or it is waiting for a majority.
 	CutOff bool
-	// Hears is the number of members that this one reaches, itself included. A peer drops out after Fail. Hears is 1 if
-	// no member can call this one.
+	// Hears is the number of members that this one reaches, itself included. A peer drops out after Fail. Hears is 1
+	// if no member can call this one.
 	Hears int
 	// Of is the number of members that may vote, this one included. These are the members that have neither failed nor
 	// left, and the failed ones that answer again but are not yet [Returned].
@@ -47,8 +47,8 @@ func (c *Cluster) health(v process.Vitals) Health {
 	}
 }
 
-// WatchHealth returns a new channel that gets the member's health at once, and again as soon as Ready or CutOff changes.
-// A change of only Hears or Of is not sent.
+// WatchHealth returns a new channel that gets the member's health at once, and again as soon as Ready or CutOff
+// changes. A change of only Hears or Of is not sent.
 //
 // A slow reader never blocks failure detection, and never misses the last change: a new value replaces an unread one.
 // So if a reader gets Ready twice in a row, the member may not have been ready in between.

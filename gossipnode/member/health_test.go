@@ -127,7 +127,8 @@ func TestCurrentHasSuspectedMembersButNoneThatAreGone(t *testing.T) {
 		for _, m := range all[0].Current() {
 			got = append(got, m.Name+" "+m.State.String())
 		}
-		if want := []string{"a:5000 joined", "d:5000 suspected", "e:5000 joined", "f:5000 joined"}; !slices.Equal(got, want) {
+		want := []string{"a:5000 joined", "d:5000 suspected", "e:5000 joined", "f:5000 joined"}
+		if !slices.Equal(got, want) {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	})

@@ -16,7 +16,8 @@ import (
 
 // logger returns the log for all parts of a member.
 func (c Config) logger() *slog.Logger {
-	h := libraryLog{least: slog.LevelWarn, next: slog.Default().Handler(), warned: &conns.RateWindow{Span: time.Minute}}
+	h := libraryLog{least: slog.LevelWarn, next: slog.Default().Handler()}
+	h.warned = &conns.RateWindow{Span: time.Minute}
 	if c.Logger != nil {
 		h.least, h.next = slog.LevelDebug, c.Logger.Handler()
 	}

@@ -37,7 +37,7 @@ type instance struct {
 	stop func()
 }
 
-// settle is how long the instances may take to agree after a fault. It includes the longest delay of a flapping member.
+// settle is how long the instances may take to agree after a fault. It allows for a flapping member.
 const settle = 45 * time.Second
 
 func deploy(t *testing.T, test func(*deployment)) {
@@ -198,8 +198,9 @@ func TestRollout(t *testing.T) {
 			d.owners()
 			for _, name := range d.names() {
 				_, metrics := d.get(name, "/metrics")
-				if status, _ := d.get(name, "/ready"); status != http.StatusOK || !strings.Contains(metrics, `"failed"} 0`) {
-					d.t.Errorf("after %s has left, %s has the status %d and the metrics\n%s", old, name, status, metrics)
+				status, _ := d.get(name, "/ready")
+				if status != http.StatusOK || !strings.Contains(metrics, `"failed"} 0`) {
+					d.t.Errorf("without %s, %s has the status %d and the metrics\n%s", old, name, status, metrics)
 				}
 			}
 		}
