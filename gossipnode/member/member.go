@@ -12,6 +12,25 @@
 //	for e := range cluster.Events() {
 //		fmt.Println(e.Name, e.State)
 //	}
+//
+// The folder example has a complete service, with a hash ring, a leader, a readiness probe and metrics.
+//
+// # The log
+//
+// [Config.Logger] gets a line for each [Event] at Info, such as "peer failed", and a warning for each lasting problem.
+// Single failed calls and the steps of the protocol are at Debug. The key "member" names the member that logs, and
+// "peer" the other one. The keys "why" and "err" give the cause.
+//
+// # Behind a proxy
+//
+//   - Put the proxy's host:port in [Config.Name]. Set [Config.Listener] to the result of [net.Listen] for the port to
+//     which the proxy forwards.
+//   - With a key or a certificate, forward TCP, as nginx's "stream" does.
+//   - Otherwise pass on the request headers Host and X-Gossip-Cluster. In nginx: "proxy_set_header Host $http_host".
+//   - Pass on the HTTP method TELL with any path, and the answer header By. If the proxy drops either of these two,
+//     members fall back to ordinary XML-RPC calls by POST, which cost several times the bytes.
+//   - Add the proxy's address to [Access.Networks] if you use that, and leave [Access.VerifyNames] off.
+//   - A proxy accepts connections for a crashed member, so [Config.Stall] applies to a crash, not [Config.Fail].
 package member
 
 import (
@@ -43,6 +62,8 @@ type Cluster struct {
 	events  chan Event
 	started chan gossip.Address // members whose host is still to be looked up
 
+	watchers healthWatchers
+
 	listens     net.Addr
 	otherFamily atomic.Bool // see checkSeedFamily
 
@@ -59,6 +80,10 @@ type Cluster struct {
 // serve runs the node until the membership ends.
 func (c *Cluster) serve(l net.Listener) {
 	defer c.stop()
+	c.log.Info("started", "member", c.name)
+	c.members.log = c.log
+	c.agent.OnStep(c.tellWatchers)
+	defer c.watchers.end()
 	c.err = c.agent.Run(c.running, l)
 	c.left = c.running.Err() == nil
 }
@@ -68,6 +93,12 @@ func (c *Cluster) heard(e agreement.Event) {
 	switch e.Kind {
 	case agreement.Full, agreement.CutOff:
 		c.log.Warn(e.String(), "member", c.name)
+	case agreement.Connected:
+		level := slog.LevelInfo
+		if e.GaveUp {
+			level = slog.LevelWarn
+		}
+		c.log.Log(c.running, level, e.String(), "member", c.name)
 	case agreement.Joined, agreement.Returned, agreement.Restarted:
 		select {
 		case c.started <- e.Node:
@@ -99,40 +130,21 @@ func (c *Cluster) lookUp() {
 func (c *Cluster) Name() string { return c.name }
 
 // Members returns all members that are known, sorted by name. This member is one of them. Members
-// that failed or left are dropped after a day.
+// that failed or left are dropped after a day. [Cluster.Current] leaves them out at once.
 func (c *Cluster) Members() []Member { return c.members.all() }
 
-// Health says how well a member is connected. Programs can export it as a metric.
-type Health struct {
-	// CutOff reports that this member declares nobody failed. It reaches fewer members than [Config.Quorum], or none can
-	// call it, or it is waiting for a majority.
-	CutOff bool
-	Hears  int // members that it reaches, itself included; a peer drops out after Fail. 1 if none can call it
-	Of     int // members that have not failed or left, itself included
-	// Ready reports that this member's list is complete, and that the others consider it alive as far as it knows. It
-	// is meant for a readiness probe. A member that is alone is ready, unless it is cut off or a running seed does
-	// not take it in. A member that was cut off, stalled or suspected by most others is not ready until half of them
-	// confirm its list.
-	Ready bool
-}
-
-// Health returns the member's health. A member that has ended is cut off, and hears nobody.
-func (c *Cluster) Health() Health {
-	v, err := c.agent.Vitals(c.running)
-	if err != nil || v.Verdicts == nil {
-		return Health{CutOff: true}
-	}
-	return Health{
-		CutOff: v.Verdicts.CutOff, Hears: v.Verdicts.Hears, Of: v.Verdicts.Of,
-		Ready: v.Ready && !c.lockedOut(v) && c.members.lists(v.JoinedAt),
-	}
+// Current returns the members that have neither failed nor left, sorted by name, as memberlist's Members does. This
+// member is one of them. So are suspected members, so a short pause does not change the list. Use it to build a hash
+// ring or to choose a leader.
+func (c *Cluster) Current() []Member {
+	return slices.DeleteFunc(c.Members(), func(m Member) bool { return m.State == Failed || m.State == Left })
 }
 
 // Events returns the channel on which changes of other members arrive. It starts with [Joined] for each member that is
 // already running. All calls return the same channel, which is closed when the membership ends.
 //
 // A slow reader never blocks failure detection. It gets the latest state of each member, and [Event.Missed] counts the
-// changes that were skipped.
+// changes that were skipped. For changes of this member itself, see [Cluster.WatchHealth].
 func (c *Cluster) Events() <-chan Event { return c.events }
 
 // Leave shuts this member down gracefully: the others get [Left] instead of [Failed]. It returns nil once a remaining
