@@ -47,10 +47,12 @@ func (h libraryLog) Enabled(ctx context.Context, level slog.Level) bool {
 }
 
 func (h libraryLog) Handle(ctx context.Context, r slog.Record) error {
-	line := slog.NewRecord(r.Time, r.Level, strings.ReplaceAll(r.Message, "node", "member"), r.PC)
+	line := slog.NewRecord(r.Time, r.Level, r.Message, r.PC)
 	for a := range r.Attrs {
-		if a.Key == "node" && !h.isNewProblem(r) { // only the state machine uses that key
-			line.Level = slog.LevelDebug
+		if a.Key == "node" { // only the state machine uses that key, and its messages name no member
+			if line.Message = strings.ReplaceAll(r.Message, "node", "member"); !h.isNewProblem(r) {
+				line.Level = slog.LevelDebug
+			}
 		}
 		line.AddAttrs(libraryAttr(a))
 	}

@@ -222,3 +222,20 @@ func TestFailedCallsAreLoggedAtDebug(t *testing.T) {
 		}
 	})
 }
+
+// The log says "member" where the command says "node", but not in a name.
+func TestTheLogKeepsTheNamesOfMembers(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := membertest.NewNetwork()
+		first := n.Config("node1:5000")
+		warnings := warningsOf(&first)
+		join(t, first)
+		join(t, n.Config("node:5000", first.Name))
+		join(t, n.Config("node3:5000", first.Name))
+		pass(fail)
+		n.Cut(first.Name)
+		if pass(5 * fail); !strings.Contains(warnings(), "unreachable: node3:5000, node:5000") {
+			t.Errorf("want the names of both peers in:\n%s", warnings())
+		}
+	})
+}
