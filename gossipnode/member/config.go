@@ -74,7 +74,8 @@ type Config struct {
 	// Fail, and goes on by itself. Join does not wait for the quorum, and [Cluster.Forget] does not override it.
 	//
 	// With a Quorum of over half, the small side of a partition stops being ready before the large side declares it failed.
-	// That needs an Outage of at least 3 times Fail, and 30 times Heartbeat and Gossip. A shorter one gets a warning.
+	// That needs an Outage of at least 3 times Fail, 30 times Heartbeat and 30 times Gossip. A shorter one gets a
+	// warning.
 	Quorum int
 
 	// Access restricts who may join. By default anyone who can reach the port may.

@@ -65,10 +65,20 @@ func (h libraryLog) Handle(ctx context.Context, r slog.Record) error {
 // isNewProblem reports whether a line of the state machine is a warning that the log does not have yet. The library
 // has its own line for each verdict.
 func (h libraryLog) isNewProblem(r slog.Record) bool {
-	if slices.Contains(perCallWarnings, r.Message) {
+	if slices.Contains(perCallWarnings, r.Message) || isRefusal(r) {
 		return h.warned.Add(r.Message) == 1
 	}
 	return r.Level >= slog.LevelWarn && r.Message != "verdict"
+}
+
+// isRefusal reports whether a line is about a call that a peer's [Access] has refused. Only its text has the reason.
+func isRefusal(r slog.Record) bool {
+	for a := range r.Attrs {
+		if a.Key == "err" && strings.Contains(a.Value.String(), ":refused: ") {
+			return true
+		}
+	}
+	return false
 }
 
 // libraryAttr returns an attribute with the library's key and words.

@@ -152,6 +152,7 @@ func TestLogOfALastingProblem(t *testing.T) {
 		"the seed has a key": {func(seed, _ *member.Config) { seed.Access.Secret = member.NewSecret() }, "cannot call"},
 		"the pod has a key":  {func(_, pod *member.Config) { pod.Access.Secret = member.NewSecret() }, "cannot call"},
 		"another cluster":    {func(seed, _ *member.Config) { seed.Access.Cluster = "x" }, "alone and not ready"},
+		"a refusal":          {func(seed, _ *member.Config) { seed.Access.Cluster = "x" }, "peer not reached"},
 		"a wrong name":       {func(_, pod *member.Config) { pod.Name = "typo:5000" }, "alone and not ready"},
 		"a wrong seed":       {func(_, pod *member.Config) { pod.Seeds[0] = "typo:5000" }, "peer not reached"},
 	} {

@@ -14,6 +14,7 @@ import (
 	"fmt"
 	"log"
 	"log/slog"
+	"net"
 	"net/http"
 	"os"
 	"os/signal"
@@ -35,6 +36,10 @@ func main() {
 	flag.Parse()
 	config.Seeds = strings.Split(*seeds, ",")
 
+	listener, err := net.Listen("tcp", *address)
+	if err != nil {
+		log.Fatal(err)
+	}
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 	cluster, err := member.Join(ctx, config)
@@ -42,7 +47,7 @@ func main() {
 		log.Fatal(err)
 	}
 	s := newService(cluster)
-	go func() { log.Fatal(http.ListenAndServe(*address, s.handler())) }()
+	go func() { log.Fatal(http.Serve(listener, s.handler())) }()
 	s.run(ctx, func(leads bool) { slog.Info("leadership changed", "leads", leads) })
 	if err := cluster.Leave(context.Background()); err != nil {
 		log.Fatal(err)
@@ -62,7 +67,8 @@ func newService(cluster *member.Cluster) *service {
 
 // run keeps the ring up to date until ctx or the membership ends. It calls lead when this instance must start or stop
 // leading. The leader is the first member by name, and only while it is ready. In a partition it thus stops before
-// another one starts. This is no lock: two can lead for a moment when a new first member joins, or after a stall.
+// another one starts. This is no lock: two can lead for a moment when a new first member joins, after a stall, or behind a
+// firewall that blocks one direction. Nobody leads while the first member answers but is not ready, so alert on that.
 func (s *service) run(ctx context.Context, lead func(bool)) {
 	changes := s.cluster.WatchHealth(ctx)
 	var health member.Health
