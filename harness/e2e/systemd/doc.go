@@ -1,2 +1,0 @@
-// Package systemd tests the units in deploy/systemd.
-package systemd
