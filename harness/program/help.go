@@ -22,10 +22,11 @@ var flagGroups = []config.FlagGroup{
 		Title: "What to measure:", Main: "vary conditions=LIST repeat=N",
 		More: "calm=TIME slow=FRACTION plot title=TEXT rerun-seed=N flags-only",
 	},
-	{Title: "Your requirements:", Main: "within=TIME false-alarms=N bytes=N", More: "effort=X"},
+	{Title: "Your requirements:", Main: "within=TIME pause=TIME racks=N false-alarms=N bytes=N", More: "effort=X"},
 	{
 		Title: "Detector:", Main: "protocol=NAME monitor=on|off node=COMMAND",
-		More: "agree=on|off detector=RULE phi-threshold=X freshness=RULE mix=N node-image=IMAGE python-nodes=IMAGE",
+		More: "agree=on|off stall=TIME outage=TIME quorum=N detector=RULE phi-threshold=X freshness=RULE " +
+			"mix=N node-image=IMAGE python-nodes=IMAGE",
 	},
 	{
 		Title: "Cluster:", Main: "nodes=N backend=NAME speed=X profile=NAME seed=N",

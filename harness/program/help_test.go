@@ -30,8 +30,8 @@ func helpOf(t *testing.T, line string) string {
 	return out.String()
 }
 
-// TestHelpAtAGlance checks the help of every command: it fits 80 columns, has about ten flags, and says how many more
-// --help-all has.
+// TestHelpAtAGlance checks the help of every command: it fits 80 columns, has about ten flags in groups, and says how
+// many more --help-all has.
 func TestHelpAtAGlance(t *testing.T) {
 	t.Setenv("COLUMNS", "80")
 	const mostFlags = 12
@@ -53,6 +53,9 @@ func TestHelpAtAGlance(t *testing.T) {
 		if total := len(flag.FindAllString(all, -1)); shown > mostFlags || shown+rest != total {
 			t.Errorf("%s: %d flags and %d more, want at most %d, and %d in all:\n%s", line, shown, rest, mostFlags,
 				total, short)
+		}
+		if _, other, found := strings.Cut(all, "\nOther:\n  -"); found {
+			t.Errorf("%s: want a group in flagGroups for -%s", line, other)
 		}
 		for printed := range strings.SplitSeq(all, "\n") {
 			if len(printed) > 80 {

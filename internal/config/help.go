@@ -23,10 +23,10 @@ const fewFlags = 10
 
 // processGroups are the groups of node, monitor and provider.
 var processGroups = []FlagGroup{
-	{"This process:", "config port advertise", "bind call-from connect"},
+	{"This process:", "config port advertise", "bind listen call-from connect"},
 	{"Its cluster:", "seed-host monitor provider", "seed-port seeds cluster"},
-	{"Detection:", "version protocol agree profile", "heartbeat gossip fail stall outage recover align freshness " +
-		"detector phi-threshold set on-verdict leave-on-terminate seed"},
+	{"Detection:", "version protocol agree profile", "heartbeat gossip fail stall outage quorum recover align " +
+		"freshness detector phi-threshold set on-verdict leave-on-terminate seed"},
 	{"Security:", "key-file", "allow verify-sender tls-cert tls-key tls-ca tls-plain max-body memory connections"},
 	{"Output:", "results web quiet", "log-level metrics record record-limit label web-host"},
 }

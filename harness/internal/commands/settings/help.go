@@ -133,24 +133,36 @@ func (s setting) usual() string {
 	return target{}.fill(cmp.Or(s.Tag.Get("unset"), s.Tag.Get("default")))
 }
 
-// Table returns a table that describes all settings.
-func Table() terminal.Table {
-	t := terminal.Table{Columns: []terminal.Column{{Title: "SETTING"}, {Title: "MEANING", Wrap: 20}}}
-	names := strings.Fields(targetNamed(targets.Scenarios).Flags) // the most used ones come first
-	for _, s := range allSettings() {
-		if !slices.Contains(names, s.variable()) {
-			names = append(names, s.variable())
+// groups has each setting once, in the order in which [List] prints them.
+var groups = []struct{ title, names string }{
+	{"For the test cases", "PROTOCOL NODES SPEED BACKEND PYTHON_NODES SEED"},
+	{"Intervals", targets.Timing},
+	{"Detector", "MONITOR AGREE STALL OUTAGE QUORUM DETECTOR PHI_THRESHOLD FRESHNESS"},
+	{"Your own nodes", "NODE MIX NODE_IMAGE"},
+	{"Cluster", "KEY BEGIN TOGETHER KEEP_CLUSTER"},
+	{"Faults", "DEATH LOSS DELAY"},
+	{"Output", "DETAILS RUNS FIGURES LIVE_PAGE"},
+	{"Containers and other computers", "IMAGE PREFIX BUILD_BASE RUN_BASE CONTEXT PER_POD HOSTS FIRST_PORT"},
+	{"Measurements", "REPEAT CALM SIZES CASES CONDITIONS SLOW RERUN_SEED"},
+	{"For gossiprpc advise", "WITHIN PAUSE RACKS FALSE_ALARMS BYTES EFFORT SERVERS_LOSS"},
+	{"Searching for bugs", "SEEDS SMALL_SIZES STEPS MUTANTS"},
+}
+
+// List prints a table for each group of settings.
+func List(screen *terminal.Screen) {
+	for _, group := range groups {
+		t := terminal.Table{Columns: []terminal.Column{{Title: "SETTING"}, {Title: "MEANING", Wrap: 20}}}
+		for name := range strings.FieldsSeq(group.names) {
+			s := settingNamed(name)
+			defaults := append([]string{s.usual()}, ownDefaults(name)...)
+			if name == "PROTOCOL" {
+				defaults = append(defaults, allGossip.byDefault+" for scenario:all, interop:mixed, chaos, figures:real")
+			}
+			t.Row(name, fmt.Sprintf("%s Default: %s.", target{}.describe(s), strings.Join(defaults, "; ")))
 		}
+		fmt.Fprintf(screen, "\n%s:\n", group.title)
+		screen.Table(t)
 	}
-	for _, name := range names {
-		s := settingNamed(name)
-		defaults := append([]string{s.usual()}, ownDefaults(name)...)
-		if name == "PROTOCOL" {
-			defaults = append(defaults, allGossip.byDefault+" for scenario:all, interop:mixed, chaos, figures:real")
-		}
-		t.Row(name, fmt.Sprintf("%s Default: %s.", target{}.describe(s), strings.Join(defaults, "; ")))
-	}
-	return t
 }
 
 // ownDefaults lists the defaults that only some targets have, such as "1 for advise, figures".

@@ -241,7 +241,7 @@ func TestVariableOfAnotherProgram(t *testing.T) {
 func TestTable(t *testing.T) {
 	t.Setenv("COLUMNS", "80")
 	var out strings.Builder
-	terminal.On(&out).Table(Table())
+	List(terminal.On(&out))
 	for line := range strings.Lines(out.String()) {
 		if len(line) > 81 {
 			t.Errorf("too long: %s", line)
@@ -254,8 +254,8 @@ func TestTable(t *testing.T) {
 		if s.usual() == "" {
 			t.Errorf("%s: nothing is said about its default", s.variable())
 		}
-		if !strings.Contains(out.String(), "\n"+s.variable()+" ") {
-			t.Errorf("the table lacks %s", s.variable())
+		if n := strings.Count(out.String(), "\n"+s.variable()+"  "); n != 1 {
+			t.Errorf("%s is in %d groups, want 1", s.variable(), n)
 		}
 	}
 }
