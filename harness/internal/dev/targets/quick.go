@@ -9,7 +9,9 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strconv"
+	"strings"
 
 	"gossiprpc/harness/internal/backend/local"
 )
@@ -36,16 +38,51 @@ func test(ctx context.Context, out io.Writer) error {
 		parts.programs.env, parts.lab.env = parts.virtual.env, parts.virtual.env
 		rest := parts.lab.with(parts.browser, parts.virtual)
 		if !inCI() {
-			parts.programs.cached = true
-			return parts.programs.with(rest).run(ctx, out)
+			// The packages already keep all processors busy, and more threads in each would only add switches between them.
+			quick := parts.programs.with(rest)
+			quick.cached, quick.flags = true, append(slices.Clone(quick.flags), "-cpu", "1")
+			quick.packages = slices.DeleteFunc(quick.packages, hasOnlyLongTests)
+			all, err = quick.run(ctx, out)
+			return append(all, parts.unlinkedTests()...), err
 		}
 		all, err = parts.programs.runRaced(ctx, out)
 		more, errMore := rest.run(ctx, out)
-		return all.update(more), errors.Join(err, errMore)
+		all = all.update(more)
+		return all, errors.Join(err, errMore, noneIsHidden(all))
 	})
 	fmt.Fprintln(out, "\nThe quick set skips the tests that take long, or need containers or a browser:\n"+
 		"go tool mage test:all runs them too.")
 	text, err := json.Marshal(s.tests)
 	s.errs = append(s.errs, err, os.MkdirAll(filepath.Dir(quickResults), 0o755), os.WriteFile(quickResults, text, 0o644))
 	return s.conclude()
+}
+
+// onlyLongTests lists the packages without a quick test. To link one takes a second or two, so only CI does that.
+var onlyLongTests = []string{
+	"/harness/e2e/archive", "/harness/e2e/attacks", "/harness/e2e/browser", "/harness/e2e/calibration",
+	"/harness/e2e/upgrade", "/harness/internal/commands/containers",
+}
+
+func hasOnlyLongTests(pkg string) bool {
+	return slices.ContainsFunc(onlyLongTests, func(folder string) bool { return strings.HasSuffix(pkg, folder) })
+}
+
+// unlinkedTests returns a skip for each test of [onlyLongTests], so that the tests are counted and test:ci runs them.
+func (s suites) unlinkedTests() (skipped results) {
+	for _, test := range s.functions() {
+		if hasOnlyLongTests(test.Package) && test.Test != "TestMain" {
+			skipped = append(skipped, result{testName: test, Action: "skip", LeftTo: "CI"})
+		}
+	}
+	return skipped
+}
+
+// noneIsHidden returns an error if a package of [onlyLongTests] has passed a quick test.
+func noneIsHidden(quick results) error {
+	for _, r := range quick {
+		if r.Action == "pass" && hasOnlyLongTests(r.Package) {
+			return fmt.Errorf("%v is a quick test: remove its package from onlyLongTests", r.testName)
+		}
+	}
+	return nil
 }
