@@ -109,6 +109,7 @@ func TestEachSettingThatChangesAResultChangesTheDescription(t *testing.T) {
 }
 
 func TestDescriptionsSayWhatRan(t *testing.T) {
+	needs.Seconds(t)
 	const compare = " --repeat=1 --calm=5s --nodes=4"
 	for line, want := range map[string]string{
 		"compare brr library --conditions=crash" + compare: "timeout T_fail 10 s|" +
@@ -176,6 +177,7 @@ func TestLossAgrees(t *testing.T) {
 }
 
 func TestANoteSaysThatTheMonitorIsSpared(t *testing.T) {
+	needs.Seconds(t)
 	for flags, want := range map[string]bool{
 		"open.txt --vary protocol=brr,swim --loss=10%":        true,
 		"open.txt --vary monitor=on,off --vary loss=0,10%":    true,

@@ -32,6 +32,7 @@ func (r result) exit() int {
 }
 
 func TestAFalseFailureOfOneJudgeFailsEachCommand(t *testing.T) {
+	needs.Seconds(t)
 	const soak = "; await settled; loss 30%; calm 10m; expect alive node1..node8"
 	for command, flags := range map[string]string{"scenario": "--seed 7", "measure": "--seed 7 --repeat 1"} {
 		r := tryScript(t, command, "cluster 8 swim"+soak, flags)
@@ -46,6 +47,7 @@ func TestAFalseFailureOfOneJudgeFailsEachCommand(t *testing.T) {
 }
 
 func TestOnlyTheClusterLineAndTheSettingsChooseTheJudge(t *testing.T) {
+	needs.Seconds(t)
 	const nodes, monitor, refused = "by the nodes", "by the monitor", "monitor=on in the cluster line"
 	for _, c := range []struct{ cluster, flags, want string }{
 		{"rr", "", monitor},

@@ -13,6 +13,7 @@ import (
 )
 
 func TestASweepRefusesOnlyWhatNoRowUses(t *testing.T) {
+	needs.Seconds(t)
 	const both, rest = "--vary protocol=brr,swim", "; await joined; expect alive others"
 	for _, c := range []struct{ lines, flags, refusal string }{
 		{"brr gossip=2s", both, ""},
@@ -109,6 +110,7 @@ func TestExtraSkipsWhatADetectorCannotRun(t *testing.T) {
 }
 
 func TestAnOptionRunsIfAnyValueOfTheVariableUsesIt(t *testing.T) {
+	needs.Seconds(t)
 	for _, options := range []string{
 		"heartbeat=500ms gossip=1s fail=5s", "heartbeat=500ms gossip=1s fail=2s", "heartbeat=500ms fail=2s", "align=false",
 		"heartbeat=500ms gossip=3s fail=2s",

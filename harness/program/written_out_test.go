@@ -121,6 +121,7 @@ func TestARowEqualsItsWrittenOutScript(t *testing.T) {
 
 // An option that only the other rows of a sweep can use must not change a row.
 func TestARowIgnoresOptionsThatItCannotUse(t *testing.T) {
+	needs.Seconds(t)
 	for _, c := range []struct{ detector, option string }{
 		{"swim", "gossip=1s"}, {"swim", "gossip=7s"}, {"swim", "align=false"}, {"all-to-all", "align=false"},
 	} {
@@ -145,6 +146,7 @@ func TestARowKeepsAnOptionThatItsVariablesBuildOn(t *testing.T) {
 
 // A row that ignores an option must neither be refused for the value that the option replaces, nor hide a refusal.
 func TestIgnoringAnOptionChangesNoRefusal(t *testing.T) {
+	needs.Seconds(t)
 	const rest = "\nawait joined\nkill node3\nawait dead node3\n"
 	t.Chdir(t.TempDir())
 	writeText(t, "config_files/config1.json", `{"gossip": "6s"}`)

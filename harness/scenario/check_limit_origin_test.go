@@ -16,6 +16,7 @@ import (
 func joinLines(parts ...[]string) string { return strings.Join(slices.Concat(parts...), "; ") }
 
 func TestAnEpisodePassesAfterAnother(t *testing.T) {
+	needs.Seconds(t)
 	needs.NoRaceDetector(t)
 	count, compared := needs.BySize(30, 1000), 0
 	for i := range count {

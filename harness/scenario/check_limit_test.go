@@ -72,6 +72,7 @@ func overScripts(t *testing.T, check func(t *testing.T, script string, direct, s
 }
 
 func TestNoRowPassesAboveItsLimit(t *testing.T) {
+	needs.Seconds(t)
 	needs.NoRaceDetector(t)
 	overScripts(t, func(t *testing.T, script string, direct, slept Outcome) {
 		t.Helper()
@@ -84,6 +85,7 @@ func TestNoRowPassesAboveItsLimit(t *testing.T) {
 }
 
 func TestASleepBeforeAnAwaitChangesNothing(t *testing.T) {
+	needs.Seconds(t)
 	needs.NoRaceDetector(t)
 	report := func(o Outcome) string {
 		text := fmt.Sprint(o.Verdict, o.Awaited)
@@ -105,6 +107,7 @@ func TestASleepBeforeAnAwaitChangesNothing(t *testing.T) {
 }
 
 func TestLimitsJudgeTheTimeOfTheEvent(t *testing.T) {
+	needs.Seconds(t)
 	const late, kill = "too late: it took ", "kill node8; "
 	for _, c := range []struct {
 		script string

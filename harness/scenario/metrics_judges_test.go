@@ -101,6 +101,7 @@ func TestALateSuspicionDoesNotUndoADetection(t *testing.T) {
 // A judge that has just returned only suspects the dead node. It never decides if it then loses its peers' messages,
 // because its quorum keeps it from going on alone.
 func TestAllChecksWaitForAJudgeThatReturns(t *testing.T) {
+	needs.Seconds(t)
 	for _, absence := range absences {
 		for fault, want := range map[string]harness.Verdict{"": harness.Pass, "; loss 100% to node2": harness.Fail} {
 			for _, check := range []string{"await dead node4", "expect dead node4", "converge nodes bound"} {

@@ -255,6 +255,7 @@ func TestARunPassesIfAndOnlyIfItsStoryKeepsTheRules(t *testing.T) {
 }
 
 func TestOneMoreCheckNeverTurnsAFailIntoAPass(t *testing.T) {
+	needs.Seconds(t)
 	needs.NoRaceDetector(t)
 	t.Parallel()
 	failed := 0

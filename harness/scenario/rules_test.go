@@ -39,6 +39,7 @@ func wantResults(t *testing.T, seed uint64, results map[string]string) {
 }
 
 func TestAFalseFailureOfAnyJudgeFailsTheRun(t *testing.T) {
+	needs.Seconds(t)
 	t.Parallel()
 	const (
 		soak = "loss 30%; calm 10m; loss 0; sleep 1m; expect alive others"
@@ -89,6 +90,7 @@ func TestLeftIsNotFailed(t *testing.T) {
 }
 
 func TestARunWaitsForTheVerdictsOnItsDeaths(t *testing.T) {
+	needs.Seconds(t)
 	t.Parallel()
 	const massDeath = "cluster 8 library quorum=5; await settled; kill node3..node8; sleep 1m; "
 	wantResults(t, 1, map[string]string{
@@ -127,6 +129,7 @@ func TestARunGoesOnAfterItsLastRepair(t *testing.T) {
 }
 
 func TestALimitCountsFromItsOwnEvent(t *testing.T) {
+	needs.Seconds(t)
 	t.Parallel()
 	const (
 		late   = "kill node8; sleep 15s; loss 1%; await dead node8 within "
@@ -203,6 +206,7 @@ func TestALineThatTheMenuRefusesFailsTheRun(t *testing.T) {
 }
 
 func TestRatesCoverTheWholeMeasurement(t *testing.T) {
+	needs.Seconds(t)
 	t.Parallel()
 	const lossy = "allow dead others; loss 70%; sleep 5m; heal; await settled; sleep 40s; "
 	wantResults(t, 7, map[string]string{
@@ -239,6 +243,7 @@ func TestAnAbsenceWithoutAVerdictMakesTheDetectionTimeALowerBound(t *testing.T) 
 }
 
 func TestAnAcceptedDetectionIsFinal(t *testing.T) {
+	needs.Seconds(t)
 	t.Parallel()
 	for _, later := range []string{"restart node1; sleep 5m", "resume node2; sleep 5m"} {
 		const death = voting + "pause node2; kill node8; await dead node8"
@@ -291,6 +296,7 @@ func TestACheckOfARateCoversTheCalmSinceTheLastCheck(t *testing.T) {
 }
 
 func TestARestartDoesNotHideAMissedDeath(t *testing.T) {
+	needs.Seconds(t)
 	t.Parallel()
 	const (
 		massDeath = "cluster 8 library quorum=5; await settled; kill node3..node8; "
@@ -394,6 +400,7 @@ func TestARestartedNodeReachesADistantMonitor(t *testing.T) {
 
 // The verdict was right, whatever tells the monitor first that the node is back: a peer, its registration, or a heartbeat.
 func TestARestartBehindAFaultIsNoFalseFailure(t *testing.T) {
+	needs.Seconds(t)
 	t.Parallel()
 	results := map[string]string{}
 	for _, fault := range []string{"cut node7 monitor", "partition node7", "partition node7,provider"} {
@@ -479,6 +486,7 @@ func TestANodeThatIsAddedInAPartitionJoinsTheJudges(t *testing.T) {
 }
 
 func TestTheAdviceOnFalseFailuresMendsAllSeeds(t *testing.T) {
+	needs.Seconds(t)
 	t.Parallel()
 	advice := regexp.MustCompile(`write "([^"]+)" after`)
 	for faults, want := range map[string]string{

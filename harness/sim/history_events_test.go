@@ -11,6 +11,7 @@ import (
 	"gossiprpc/harness/history"
 	"gossiprpc/harness/internal/simtest"
 	"gossiprpc/harness/sim"
+	"gossiprpc/internal/needs"
 )
 
 // polled hides that a cluster is [history.Telling], so a watcher depends on the nodes' views, as with real nodes.
@@ -18,6 +19,7 @@ type polled struct{ harness.Deciding }
 
 // TestToldAndPolledOpinionsAgree records one run twice: as the simulator does, and as the real backends do.
 func TestToldAndPolledOpinionsAgree(t *testing.T) {
+	needs.Seconds(t)
 	for _, name := range append(catalog.Choices(), "library") {
 		t.Run(name, func(t *testing.T) {
 			spec, ok := catalog.ByName(name)

@@ -44,7 +44,7 @@ func Quick() bool {
 	return testing.Short() || !asked
 }
 
-// Seconds skips the test in the quick set. It is for tests that take more than about two seconds.
+// Seconds skips the test in the quick set. It is for tests that take more than about a second.
 func Seconds(tb testing.TB) {
 	tb.Helper()
 	if Quick() {

@@ -11,6 +11,7 @@ import (
 	"gossiprpc/gossipnode/door"
 	"gossiprpc/gossipnode/door/textbook"
 	"gossiprpc/harness"
+	"gossiprpc/internal/needs"
 )
 
 // addImpatient adds all-to-all with a T_fail that is shorter than the start of a cluster.
@@ -25,6 +26,7 @@ var addImpatient = sync.OnceValue(func() error {
 
 // With a short T_fail, a node declares its seed dead before the seed has started.
 func TestVerdictBeforeTheFirstStartIsRight(t *testing.T) {
+	needs.Seconds(t)
 	if err := addImpatient(); err != nil {
 		t.Fatal(err)
 	}

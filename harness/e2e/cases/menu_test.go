@@ -14,6 +14,7 @@ import (
 // TestMenuForgives types early, late and wrong entries. Each case must be about the node that was just ended or
 // started, and the menu must explain a case whose event was over.
 func TestMenuForgives(t *testing.T) {
+	needs.Seconds(t)
 	needs.NoRaceDetector(t)
 	for seed := range needs.BySize[uint64](24, 400) {
 		script := clumsy(rand.New(rand.NewPCG(seed, 0)))

@@ -14,6 +14,7 @@ import (
 
 	"gossiprpc/harness/internal/commands/settings"
 	"gossiprpc/harness/scenario"
+	"gossiprpc/internal/needs"
 )
 
 func simulatedDemo(t *testing.T, more ...string) (printed string, outcome scenario.Outcome) {
@@ -34,6 +35,7 @@ func simulatedDemo(t *testing.T, more ...string) (printed string, outcome scenar
 
 // TestDemosFirstMinute checks in virtual time when the demo's first node dies, when the demo ends, and what it says.
 func TestDemosFirstMinute(t *testing.T) {
+	needs.Seconds(t)
 	timed := regexp.MustCompile(`(?m)^ *([\d.]+) s +(.*)`)
 	plain := regexp.MustCompile(`^(starting|kill|restart|the monitor declares) |heard of each other|suspect|` +
 		`learn of the return|is back|heartbeats to spread`)

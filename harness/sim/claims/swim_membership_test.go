@@ -204,6 +204,7 @@ func TestSwimFindsADeathSoonAfterAPartition(t *testing.T) {
 
 // A node that doubts most of its peers must still learn of a death that they have found.
 func TestSwimFindsADeathSoonAfterMostHaveReturned(t *testing.T) {
+	needs.Seconds(t)
 	for name, fault := range map[string]struct{ begin, end func(*sim.World, ...string) }{
 		"restart": {(*sim.World).Kill, (*sim.World).Restart}, "pause": {(*sim.World).Pause, (*sim.World).Resume},
 	} {

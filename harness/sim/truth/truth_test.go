@@ -83,6 +83,7 @@ func TestLossEverywhere(t *testing.T) {
 // TestOrdinaryDeaths checks that deaths are found within the bound if up to half of a
 // cluster dies at once, and within twice the bound if more nodes die.
 func TestOrdinaryDeaths(t *testing.T) {
+	needs.Seconds(t)
 	for _, d := range []struct {
 		name   string
 		deaths func(n int) int

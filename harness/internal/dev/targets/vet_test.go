@@ -13,7 +13,7 @@ import (
 )
 
 func TestANewerVetFailsOnlyInCI(t *testing.T) {
-	needs.Source(t)
+	needs.Seconds(t)
 	const (
 		older   = "1.21"
 		finding = "func f(a int) { a = a }"
