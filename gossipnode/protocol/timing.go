@@ -28,7 +28,7 @@ func DefaultTiming() Timing {
 
 // LANTiming returns intervals for fast detection on a good network: heartbeat 200 ms, gossip 200 ms and T_fail 2 s.
 //
-// That T_fail is twice the shortest timeout at which even a single observer is right 99 % of the time. "go tool mage
+// That T_fail is twice the shortest timeout at which even a single observer is right 99 % of the time. "gossiprpc
 // advise" found that timeout for brr, 32 nodes and 1 % loss.
 func LANTiming() Timing {
 	return Timing{Heartbeat: 200 * time.Millisecond, Gossip: 200 * time.Millisecond, Fail: 2 * time.Second}

@@ -79,9 +79,6 @@ func readReport() []byte {
 
 // writesReport reports whether the program with these arguments writes junit.xml.
 func writesReport(args []string) bool {
-	target, declared := targets.Named(strings.Join(args, ":")) // such as scenario:words
-	if !declared && len(args) > 0 {
-		target, _ = targets.Named(args[0])
-	}
+	target, _ := targets.Named(args[0])
 	return target.JUnit
 }

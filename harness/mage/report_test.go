@@ -38,7 +38,7 @@ func TestReportHasAllTargets(t *testing.T) {
 		line, want string
 		refused    bool
 	}{
-		{single + "scenario:revive rr 4 scenario:words " + single, "single, 4 nodes, sim; revive, 4 nodes, sim; single, 4 nodes, sim (2)", false},
+		{single + "scenario:revive rr 4 settings " + single, "single, 4 nodes, sim; revive, 4 nodes, sim; single, 4 nodes, sim (2)", false},
 		{single + "scenario:revive rrr 4", "single, 4 nodes, sim; the remaining runs", true},
 		{single + "scenario:revvie rr 4", "single, 4 nodes, sim", true},
 	} {

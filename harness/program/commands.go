@@ -81,6 +81,6 @@ func newCommands() *commandTree {
 		Measure:  measureScript{Settings: of("measure")},
 		Advise:   adviseCommand{Settings: of(advise.Target)},
 		Grade:    gradeAll{Settings: of("check")},
-		Chaos:    chaos{Hunt: command("chaos", commands.PlaySeeds), Small: command("chaos:small", commands.PlaySmall)},
+		Chaos:    chaos{Hunt: command("chaos", commands.PlaySeeds), Small: command("chaos small", commands.PlaySmall)},
 	}
 }

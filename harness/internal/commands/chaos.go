@@ -74,7 +74,7 @@ func PlaySmall(ctx context.Context, out io.Writer, v settings.Values) error {
 		return err
 	}
 	if v.Given("NODES") {
-		return settings.Wrongf("NODES=%d: chaos:small takes SMALL_SIZES instead, such as SMALL_SIZES=1,2,3,4", v.Nodes)
+		return settings.Wrongf("NODES=%d: chaos small takes SMALL_SIZES instead, such as SMALL_SIZES=1,2,3,4", v.Nodes)
 	}
 	o := small.Scope{Nodes: v.SmallSizes, Steps: v.Steps, Seed: v.Seed, Detector: d, Folder: filepath.Join(v.Runs, "chaos")}
 	return searched(small.Run(ctx, out, o))

@@ -60,8 +60,8 @@ func TestWrongUse(t *testing.T) {
 			"--nodes=2: want a number of nodes, 4 to",
 		},
 		"seeds":        {settings.From(append(environ, "SEEDS=9-3")).Run(t.Context(), io.Discard, "chaos", PlaySeeds), "SEEDS=9-3"},
-		"small worlds": {settings.From([]string{"SMALL_SIZES=0"}).Run(t.Context(), io.Discard, "chaos:small", PlaySmall), "SMALL_SIZES=0: want numbers of"},
-		"NODES=4":      {settings.From([]string{"NODES=4"}).Run(t.Context(), io.Discard, "chaos:small", PlaySmall), "NODES=4: chaos:small takes"},
+		"small worlds": {settings.From([]string{"SMALL_SIZES=0"}).Run(t.Context(), io.Discard, "chaos small", PlaySmall), "SMALL_SIZES=0: want numbers of"},
+		"NODES=4":      {settings.From([]string{"NODES=4"}).Run(t.Context(), io.Discard, "chaos small", PlaySmall), "NODES=4: chaos small takes"},
 		"no file":      {PlayScript(t.Context(), io.Discard, settings.From(environ), "missing.txt"), "missing.txt"},
 		"bad file":     {PlayScript(t.Context(), io.Discard, settings.From(environ), bad), bad + ":2: "},
 	} {

@@ -56,7 +56,7 @@ func report(ctx context.Context, out *terminal.Screen, folder string, all []Outl
 	}
 	plan := commandhint.Path(paths[0])
 	fmt.Fprintf(out, "\nThe shortest one as a script:\n\n%s\nPlay it again: %s\n", found[0].Script,
-		commandhint.Command("chaos replay "+plan, "chaos:replay "+plan))
+		commandhint.Program()+" chaos replay "+plan)
 	if len(paths) > 1 {
 		script := commandhint.Path(paths[1])
 		fmt.Fprintf(out, "As a scenario: BACKEND=sim %s\n", commandhint.Command("scenario "+script, "scenario:run "+script))

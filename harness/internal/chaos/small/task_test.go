@@ -12,7 +12,7 @@ import (
 	"gossiprpc/internal/needs"
 )
 
-// TestSmallWorlds runs a part of chaos:small: all plans of one step, or in test:all of two steps.
+// TestSmallWorlds runs a part of chaos small: all plans of one step, or in test:all of two steps.
 func TestSmallWorlds(t *testing.T) {
 	needs.Seconds(t)
 	var out strings.Builder

@@ -135,7 +135,7 @@ var ownHelp = map[string]map[string]flagHelp{
 		"PROTOCOL": allGossip, "NODE": onlyLibrary,
 		"SEED": {description: "Try only this seed.", byDefault: "all of SEEDS"},
 	},
-	"chaos:small": {"PROTOCOL": allGossip, "NODE": onlyLibrary},
+	"chaos small": {"PROTOCOL": allGossip, "NODE": onlyLibrary},
 }
 
 var (

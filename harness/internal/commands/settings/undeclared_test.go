@@ -73,8 +73,7 @@ func TestNotesStayOutOfJSON(t *testing.T) {
 }
 
 func TestOnlyTargetsWithAReportRemoveTheOldOne(t *testing.T) {
-	reporting := strings.Fields("demo interop:mixed scenario scenario: scenario:all scenario:demo scenario:single " +
-		"swarm:scenario")
+	reporting := strings.Fields("demo interop:mixed scenario scenario: scenario:all scenario:demo scenario:single")
 	runs := t.TempDir()
 	report := filepath.Join(runs, "junit.xml")
 	for _, name := range slices.Concat(targets.Names(), reporting) {

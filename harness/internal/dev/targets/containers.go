@@ -19,18 +19,6 @@ import (
 // virtualOnly are scripts that test:all runs only in virtual time, because they take long.
 var virtualOnly = []string{"early-deaths", "forgotten", "long-pause", "monitor-restarted", "newcomers"}
 
-// scenariosInContainers runs the scenarios that test:all runs in containers. It runs the three cases for all
-// protocols: at normal speed for the protocol in PROTOCOL, and five times as fast for the
-// others. For that protocol it also runs the other scripts, except those that take long.
-func scenariosInContainers(ctx context.Context, out io.Writer, v settings.Values) error {
-	o, err := commands.Prepare(ctx, out, v)
-	if err != nil {
-		return err
-	}
-	outcomes, err := inContainers(ctx, out, o, true, 2)
-	return commands.Conclude(out, outcomes, err)
-}
-
 // scriptJob returns the job that runs a script that comes with the project.
 func scriptJob(o scenario.Options, script string) batch.Job[scenario.Outcome] {
 	return batch.Job[scenario.Outcome]{
@@ -42,8 +30,8 @@ func scriptJob(o scenario.Options, script string) batch.Job[scenario.Outcome] {
 	}
 }
 
-// containerJobs returns the three cases of all protocols at five times the normal speed. With all, it returns what
-// [scenariosInContainers] runs.
+// containerJobs returns the three cases of all protocols at five times the normal speed. With all, those of
+// o.Protocol run at normal speed, and that protocol also runs the other scripts, except those that take long.
 func containerJobs(out io.Writer, o scenario.Options, all bool) ([]batch.Job[scenario.Outcome], error) {
 	full := o.Protocol
 	var jobs []batch.Job[scenario.Outcome]

@@ -9,7 +9,7 @@ import (
 	"gossiprpc/internal/needs"
 )
 
-// kubernetesTest runs the shipped manifests, the demo and the scenarios of scenariosInContainers on the Kubernetes
+// kubernetesTest runs the shipped manifests, the demo and all scripts of [containerJobs] on the Kubernetes
 // cluster of the current context. CI has no such cluster.
 func kubernetesTest(ctx context.Context, out io.Writer, v settings.Values) error {
 	o, err := commands.Prepare(ctx, out, v)

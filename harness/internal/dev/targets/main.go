@@ -15,8 +15,6 @@ import (
 	"gossiprpc/harness/internal/commands"
 	"gossiprpc/harness/internal/commands/containers"
 	"gossiprpc/harness/internal/commands/settings"
-	"gossiprpc/harness/internal/dev/mutants"
-	"gossiprpc/harness/internal/dev/publish"
 	"gossiprpc/harness/internal/dev/release"
 	"gossiprpc/harness/internal/experiments/bench"
 	"gossiprpc/harness/internal/experiments/figures"
@@ -57,8 +55,6 @@ func (c mageTargetInput) runTests(do settings.Command) error {
 	})
 }
 
-const takePictures = "./harness/internal/dev/pictures/take"
-
 var targets = map[string]func(c mageTargetInput) error{
 	"test":    func(c mageTargetInput) error { return test(c, c.out) },
 	"test:ci": func(c mageTargetInput) error { return c.runTests(testCI) },
@@ -67,42 +63,26 @@ var targets = map[string]func(c mageTargetInput) error{
 			return testAll(ctx, out, v, c.args)
 		})
 	},
-	"build":   func(c mageTargetInput) error { return build(c, c.out) },
-	"lint":    func(c mageTargetInput) error { return lint(c, c.out) },
-	"chaos":   func(c mageTargetInput) error { return c.run("chaos", commands.PlaySeeds) }, // for test:ci and test:all
-	"soak":    func(c mageTargetInput) error { return runSoak(c, c.out, c.in, c.args[0]) },
-	"mutants": func(c mageTargetInput) error { return c.run("mutants", mutants.TryListed) },
-	"mutants:random": func(c mageTargetInput) error {
-		return mutants.TryRandom(c, c.out, c.in, c.args[0], c.args[1], c.args[2])
-	},
+	"lint":         func(c mageTargetInput) error { return lint(c, c.out) },
+	"chaos":        func(c mageTargetInput) error { return c.run("chaos", commands.PlaySeeds) }, // for test:ci and test:all
+	"dev":          runTool,
 	"image":        func(c mageTargetInput) error { return c.run("image", buildImage) },
 	"docker:clean": func(c mageTargetInput) error { return clean(c, c.out) },
-	"docker:scenarios": func(c mageTargetInput) error {
-		return c.in.With("BACKEND", "docker").Run(c, c.out, "docker:scenarios", scenariosInContainers)
-	},
 	"swarm:up": func(c mageTargetInput) error {
 		return c.in.With("NODES", c.args[0]).Run(c, c.out, "swarm:up", swarmUp)
 	},
-	"swarm:scenario": func(c mageTargetInput) error { return swarmScenario(c, c.out, c.in, c.args[0], c.args[1], c.args[2]) },
-	"swarm:down":     func(c mageTargetInput) error { return swarmDown(c, c.out) },
+	"swarm:down": func(c mageTargetInput) error { return swarmDown(c, c.out) },
 	"kubernetes:test": func(c mageTargetInput) error {
 		return c.in.With("BACKEND", "kubernetes").Run(c, c.out, "kubernetes:test", kubernetesTest)
 	},
-	"supply:licences":        func(c mageTargetInput) error { return licences(c, c.out) },
-	"supply:bill":            func(c mageTargetInput) error { return bill(c, c.out, c.args[0]) },
-	"supply:reproducible":    func(c mageTargetInput) error { return reproducible(c, c.out) },
-	"supply:vulnerabilities": func(c mageTargetInput) error { return vulnerabilities(c, c.out) },
-	"release":                func(c mageTargetInput) error { return release.Task(c, c.out) },
-	"publish:module":         func(c mageTargetInput) error { return publish.Module(c, c.out, ".", c.args[0]) },
-	"figures":                func(c mageTargetInput) error { return c.run("figures", figures.MakeAll) },
-	"figures:report":         func(c mageTargetInput) error { return c.run("figures:report", figures.MakeReport) },
-	"figures:real":           func(c mageTargetInput) error { return c.run("figures:real", figures.MakeReal) },
-	"figures:large":          func(c mageTargetInput) error { return c.run("figures:large", figures.MakeLarge) },
-	"bench":                  func(c mageTargetInput) error { return c.run("bench", bench.Run) },
-	"scale":                  func(c mageTargetInput) error { return scale.Grow(c, c.out, c.in, c.args[0], c.args[1]) },
-	"against":                func(c mageTargetInput) error { return scale.Race(c, c.out, c.in, c.args[0]) },
-	"interop:mixed":          func(c mageTargetInput) error { return c.run("interop:mixed", interop.Peers(c.args[0]).Run) },
-	"lab:pictures":           func(c mageTargetInput) error { return command(c, c.out, nil, "go", "run", takePictures) },
+	"release":        func(c mageTargetInput) error { return release.Task(c, c.out) },
+	"figures":        func(c mageTargetInput) error { return c.run("figures", figures.MakeAll) },
+	"figures:report": func(c mageTargetInput) error { return c.run("figures:report", figures.MakeReport) },
+	"figures:real":   func(c mageTargetInput) error { return c.run("figures:real", figures.MakeReal) },
+	"figures:large":  func(c mageTargetInput) error { return c.run("figures:large", figures.MakeLarge) },
+	"bench":          func(c mageTargetInput) error { return c.run("bench", bench.Run) },
+	"scale":          func(c mageTargetInput) error { return scale.Grow(c, c.out, c.in, c.args[0], c.args[1]) },
+	"interop:mixed":  func(c mageTargetInput) error { return c.run("interop:mixed", interop.Peers(c.args[0]).Run) },
 }
 
 func main() { os.Exit(run(os.Args[1:])) }

@@ -13,9 +13,7 @@ import (
 
 	"gossiprpc/harness/internal/backend/image"
 	"gossiprpc/harness/internal/backend/swarm"
-	"gossiprpc/harness/internal/commands"
 	"gossiprpc/harness/internal/commands/settings"
-	"gossiprpc/harness/scenario"
 )
 
 // stack is the name of the stack that swarmUp deploys. Scenarios use another one.
@@ -57,16 +55,6 @@ func swarmUp(ctx context.Context, out io.Writer, v settings.Values) (err error) 
 		"  remove all    go tool mage swarm:down\n",
 		v.Nodes, page, stack, stack, v.Nodes)
 	return nil
-}
-
-// swarmScenario runs one of the project's scripts on a stack of its own, which it then
-// removes.
-func swarmScenario(ctx context.Context, out io.Writer, in settings.Input, name, protocolName, nodes string) error {
-	if _, err := scenario.Scenarios.ReadFile("scenarios/" + name + ".txt"); err != nil {
-		return settings.Wrongf("no scenario %q, want one of harness/scenario/scenarios", name)
-	}
-	in = in.With("BACKEND", "swarm").With("PROTOCOL", protocolName).With("NODES", nodes)
-	return commands.PlayScript(ctx, out, in, name)
 }
 
 // swarmDown removes the stack that swarmUp has deployed, with its results.

@@ -30,7 +30,10 @@ func TestWrongUse(t *testing.T) {
 			runSoak(t.Context(), io.Discard, settings.From([]string{"BACKEND=docker"}), "1m"),
 			"BACKEND=docker: the soak test needs BACKEND=local",
 		},
-		"soak of many": {runSoak(t.Context(), io.Discard, settings.From([]string{"NODES=64"}), "1m"), "NODES=64: the soak test needs 6 to 32"},
+		"no tool":          {runTool(mageTargetInput{args: []string{"sok"}}), `dev has no tool "sok"`},
+		"missing argument": {runTool(mageTargetInput{args: []string{"soak"}}), "dev soak: want dev soak DURATION"},
+		"extra argument":   {runTool(mageTargetInput{args: []string{"mutants", "x"}}), "dev mutants x: want dev mutants"},
+		"soak of many":     {runSoak(t.Context(), io.Discard, settings.From([]string{"NODES=64"}), "1m"), "NODES=64: the soak test needs 6 to 32"},
 	} {
 		if c.err == nil || !strings.Contains(c.err.Error(), c.want) || commands.ExitStatus(c.err) != 2 {
 			t.Errorf("%s: %v, want %q and exit code 2", name, c.err, c.want)

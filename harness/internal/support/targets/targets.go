@@ -74,8 +74,6 @@ const (
 	bases = " BUILD_BASE RUN_BASE"
 	// parameters are the settings that make up the nodes' parameters.
 	parameters = " PROTOCOL NODES HEARTBEAT GOSSIP FAIL FRESHNESS DETECTOR PHI_THRESHOLD"
-	// suites are the settings of the maintainers' targets that run many scripts.
-	suites = " BACKEND SEED LOSS BEGIN RUNS DETAILS NODE MIX NODE_IMAGE" + parameters + backendFlags + bases
 )
 
 // scenario adds what all targets that run scripts have in common.
@@ -147,17 +145,18 @@ var all = map[string]Target{
 	"bench": {},
 
 	"chaos":       {Flags: "SEED SEEDS MONITOR" + searchFlags, Detectors: Simulated},
-	"chaos:small": {Flags: "SMALL_SIZES STEPS SEED" + searchFlags, Defaults: "SEED=1", Detectors: Simulated},
+	"chaos small": {Flags: "SMALL_SIZES STEPS SEED" + searchFlags, Defaults: "SEED=1", Detectors: Simulated},
 	"mutants":     {Variables: "MUTANTS SEED SEEDS", Defaults: "SEEDS=1-2000"},
 	"soak": {
 		Flags: "FRESHNESS SPEED", Variables: "PROTOCOL NODES SEED RUNS BACKEND", Defaults: "SPEED=5",
 		Detectors: GossipOnly,
 	},
-	"test":             {Variables: "RUNS DETAILS IMAGE PREFIX" + bases},
-	"docker:scenarios": {Variables: suites},
-	"kubernetes:test":  {Variables: "SPEED" + suites},
-	"image":            {Variables: "IMAGE" + bases},
-	"swarm:up":         {Flags: "KEY", Variables: "SPEED IMAGE NODE" + parameters},
+	"test": {Variables: "RUNS DETAILS IMAGE PREFIX" + bases},
+	"kubernetes:test": {
+		Variables: "SPEED BACKEND SEED LOSS BEGIN RUNS DETAILS NODE MIX NODE_IMAGE" + parameters + backendFlags + bases,
+	},
+	"image":    {Variables: "IMAGE" + bases},
+	"swarm:up": {Flags: "KEY", Variables: "SPEED IMAGE NODE" + parameters},
 }
 
 // Names returns the names of all declared targets, in order.
@@ -166,7 +165,7 @@ func Names() []string { return slices.Sorted(maps.Keys(all)) }
 // Named returns a target, and whether it is declared.
 func Named(name string) (_ Target, declared bool) {
 	t, declared := all[name]
-	if !declared && (strings.HasPrefix(name+":", Scenarios) || name == "swarm:scenario") {
+	if !declared && strings.HasPrefix(name+":", Scenarios) {
 		return all[Scenarios], true
 	}
 	return t, declared

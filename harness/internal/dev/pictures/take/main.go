@@ -1,5 +1,5 @@
-// Command take makes the pictures in docs/pictures, for go tool mage lab:pictures. It is a program of its own, so that
-// the other targets do not wait for chromedp to compile.
+// Command take makes the pictures in docs/pictures, for go tool mage dev lab:pictures. It is a program of its own, so
+// that the other targets do not wait for chromedp to compile.
 package main
 
 import (
