@@ -14,6 +14,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/miekg/dns"
 
+	"gossiprpc/internal/needs"
 	"gossiprpc/internal/testfile"
 )
 
@@ -173,6 +174,7 @@ func TestOwnNameFromOneFamily(t *testing.T) {
 
 // TestOwnNameFromABusyServer loses the first question.
 func TestOwnNameFromABusyServer(t *testing.T) {
+	needs.Processes(t)
 	var asked atomic.Int32
 	server := startDNS(t, func(string, bool) (string, int) {
 		if asked.Add(1) == 1 {
