@@ -26,8 +26,7 @@ func documentedVariables(t *testing.T) []string {
 			names = append(names, found[1])
 		}
 	}
-	_, rows, _ := strings.Cut(table.String(), "---\n")
-	find(`(?m)^([A-Z_]+)  `, rows)
+	find(`(?m)^([A-Z_]+)  `, strings.ReplaceAll(table.String(), "\nSETTING ", " ")) // without the tables' titles
 	for glob, pattern := range map[string]string{
 		"docs/*.md": `\b(GOSSIP_[A-Z_]+)`, "*.yml": `[^$]\$\{([A-Z_]+)`, "deploy/*/*.yml": `[^$]\$\{([A-Z_]+)`,
 	} {

@@ -69,10 +69,10 @@ var (
 	shown = regexp.MustCompile("(?m)(?:^(?:\\$ )?|`)gossiprpc ([^`#&>|\\\\\n]+)")
 	// simulated matches the commands that can run in virtual time, if they have arguments.
 	simulated = regexp.MustCompile(`^(advise|chaos|compare|demo|measure|scenario) `)
-	// elsewhere matches a placeholder, and what needs other programs, computers or earlier commands. The tests of the
-	// pages and of the backends run such commands.
+	// elsewhere matches a placeholder, an exhaustive search, and what needs other programs, computers or earlier
+	// commands. The tests of the pages, of chaos and of the backends run such commands.
 	elsewhere = regexp.MustCompile(`\b[A-Z]{2,}\b|[$'"*]|--help|--backend (docker|kubernetes|local|ssh|swarm)|` +
-		`\b(corosync|erlang|memberlist|mine|redis)\b| \./|--mix`)
+		`\b(corosync|erlang|memberlist|mine|redis)\b| \./|--mix|^chaos small$`)
 	// failing matches the examples of runs that do not pass. With 30 % loss, that is a third of all seeds.
 	failing = regexp.MustCompile(`^measure .*swim .*seed[ =](2|11)\b`)
 	// large matches the settings that make a command take long.

@@ -64,7 +64,7 @@ var targets = map[string]func(c mageTargetInput) error{
 		})
 	},
 	"lint":         func(c mageTargetInput) error { return lint(c, c.out) },
-	"chaos":        func(c mageTargetInput) error { return c.run("chaos", commands.PlaySeeds) }, // for test:ci and test:all
+	"chaos":        func(c mageTargetInput) error { return c.run("chaos", commands.PlaySeeds) }, // for test:ci, test:all
 	"dev":          runTool,
 	"image":        func(c mageTargetInput) error { return c.run("image", buildImage) },
 	"docker:clean": func(c mageTargetInput) error { return clean(c, c.out) },
