@@ -1,6 +1,7 @@
 package agreement
 
 import (
+	"math/bits"
 	"slices"
 	"time"
 
@@ -114,10 +115,13 @@ func (s *State) Doubtful(a gossip.Address) bool {
 }
 
 // Missing reports whether a member is accused, by the node or another member, and has given no sign of life for T_fail.
-// Lost messages cause many accusations too, but gossip then keeps bringing the member's heartbeats.
+// Lost messages cause many accusations too, but gossip then keeps bringing the member's heartbeats. In a large cluster
+// these need longer, so the time is at least two heartbeats for each doubling of its size.
 func (s *State) Missing(a gossip.Address) bool {
 	m := s.members[a]
-	return m != nil && m.active() && (m.accused() || m.silence.accusing) && s.now.Sub(m.aliveAt) >= s.config.Fail
+	spread := 2 * time.Duration(bits.Len(uint(len(s.sorted)))) * s.config.Heartbeat
+	return m != nil && m.active() && (m.accused() || m.silence.accusing) &&
+		s.now.Sub(m.aliveAt) >= max(s.config.Fail, spread)
 }
 
 // Accuses reports whether the node suspects a in its own row.
