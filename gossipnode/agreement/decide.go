@@ -78,6 +78,9 @@ func (s *State) decide(m *member, open bool) {
 // failure.
 func (s *State) suspect(m *member) bool {
 	silent := s.silentFor(m)
+	if m.silence.untried() && !s.seconded(m) {
+		return false
+	}
 	return silent >= s.config.Fail/2 && (!s.config.Second || s.CutOff() || silent >= 2*s.config.Fail || s.seconded(m))
 }
 

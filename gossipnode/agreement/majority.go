@@ -69,16 +69,32 @@ func (s *State) counts(m *member) bool {
 // period is a span of time.
 type period struct{ began, ended time.Time }
 
-// absentSince returns when the absence of a silent member began. The last absence goes on if a new process has ended it,
-// and has fallen silent at once. Otherwise a member in a crash loop would count for ever, and never vote.
-//
-// The process may have lived for T_fail, and the node and its peers may have needed twice as long to notice its end.
-func (s *State) absentSince(m *member) time.Time {
-	since, last, brief := latest(m.silence.since, m.silence.presentAt), m.lastAbsence, 3*s.config.Fail
-	if last.ended.Sub(m.startedAt) < brief && since.Sub(last.ended) < brief {
-		return last.began
+// absence is a period in which a member was absent.
+type absence struct {
+	period
+	// looping is set if a short-lived process has interrupted it.
+	looping bool
+}
+
+// absence returns the present absence of a silent member. It includes the last one if a new process has ended that, and
+// has fallen silent at once. The process may have lived for T_fail, and the node and its peers may have needed twice as
+// long to notice its end.
+func (s *State) absence(m *member) absence {
+	a, last, brief := absence{period: period{m.silence.absentSince(), s.now}}, m.lastAbsence, 3*s.config.Fail
+	if last.ended.Sub(m.startedAt) < brief && a.began.Sub(last.ended) < brief {
+		a.began, a.looping = last.began, last.looping || m.silence.accusing
 	}
-	return since
+	return a
+}
+
+// absentSince returns the time from which the wait for a silent member runs. Short lives do not count, or a member in a
+// crash loop would count for ever, and never vote. The first short life does, unless it ends in a crash for certain,
+// because a partition may follow a restart by chance.
+func (s *State) absentSince(m *member) time.Time {
+	if m.lastAbsence.looping || m.silence.cause == Refused {
+		return s.absence(m).began
+	}
+	return m.silence.absentSince()
 }
 
 func (s *State) majorityWait() time.Duration { return MajorityWait(s.config.Fail, s.config.Stall) }

@@ -29,7 +29,7 @@ type member struct {
 	// silence describes the calls that have gone unanswered since aliveAt.
 	silence unansweredPeriod
 	// lastAbsence is the absence that the member's last return has ended. See [State.absentSince].
-	lastAbsence period
+	lastAbsence absence
 	// badLink is set if the member did not answer the node's last calls, although gossip shows that it was running.
 	badLink bool
 
@@ -269,11 +269,12 @@ func (s *State) alive(m *member, at time.Time) {
 	if m.silence.accusing {
 		m.rowAt = time.Time{} // its row dates from before its silence, so it must not count as a vote
 	}
-	var ended period
+	ended := m.failure.absence
 	if m.active() {
-		ended = period{s.absentSince(m), s.now}
-	} else if !m.failure.absentSince.IsZero() {
-		ended = period{m.failure.absentSince, s.now}
+		ended = s.absence(m)
+	}
+	if !ended.began.IsZero() {
+		ended.ended = s.now
 	}
 	m.silence, m.lastAbsence, m.badLink = unansweredPeriod{}, ended, true
 }

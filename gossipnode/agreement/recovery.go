@@ -17,8 +17,8 @@ type failure struct {
 	at         time.Time // time of the verdict
 	// refused is set if the member's machine refused the calls, and so was running.
 	refused bool
-	// absentSince is when the member's absence began, if it no longer counted at the verdict. Otherwise it is zero.
-	absentSince time.Time
+	// absence is the member's absence at the verdict, if the member no longer counted. Otherwise it is zero.
+	absence absence
 	// hold is how long that process must keep answering before it counts as alive again.
 	hold time.Duration
 	// soundSince is when the process began to answer again. It is zero while the process is silent.
@@ -44,7 +44,7 @@ func (s *State) noteFailure(m *member) {
 	}
 	m.failure = failure{generation: m.generation, at: s.now, hold: hold, refused: m.silence.cause == Refused}
 	if !s.counts(m) {
-		m.failure.absentSince = s.absentSince(m)
+		m.failure.absence = s.absence(m)
 	}
 	m.silence = unansweredPeriod{since: s.now, accusing: true}
 }

@@ -1,6 +1,7 @@
 package agreement
 
 import (
+	"cmp"
 	"math/bits"
 	"slices"
 	"time"
@@ -28,6 +29,9 @@ const (
 	Refused
 	// Unreachable means that a TCP probe got no connection.
 	Unreachable
+	// Exhausted means that the node's own machine lacks file descriptors or ports. The node does not reach the member,
+	// which counts towards being cut off, but it has no evidence against it.
+	Exhausted
 )
 
 // unansweredPeriod is a period in which a member answers none of the node's calls. The zero value means that the member
@@ -47,6 +51,12 @@ type unansweredPeriod struct {
 	accusing bool
 	cause    Cause
 }
+
+// absentSince returns when the member fell silent, or was last present.
+func (t *unansweredPeriod) absentSince() time.Time { return latest(t.since, t.presentAt) }
+
+// untried reports whether the member is silent only because the node's machine could not make its calls.
+func (t *unansweredPeriod) untried() bool { return !t.since.IsZero() && t.lastCall.IsZero() }
 
 func (m *member) silent() bool { return !m.silence.since.IsZero() }
 
@@ -75,7 +85,11 @@ func (s *State) unanswered(in Unanswered) {
 		return
 	}
 	t := &m.silence
-	t.accusing = t.accusing || m.silent() && in.Called.After(t.since) || m.accused() || m.hangs(in)
+	if in.Cause == Exhausted {
+		t.since = cmp.Or(t.since, in.Called)
+		return
+	}
+	t.accusing = t.accusing || m.silent() && !t.untried() && in.Called.After(t.since) || m.accused() || m.hangs(in)
 	if !m.silent() {
 		t.since = in.Called
 	}
@@ -124,9 +138,10 @@ func (s *State) Missing(a gossip.Address) bool {
 		s.now.Sub(m.aliveAt) >= max(s.config.Fail, spread)
 }
 
-// Accuses reports whether the node suspects a in its own row.
-func (s *State) Accuses(a gossip.Address) bool {
-	return s.members[a] != nil && s.members[a].silence.accusing
+// GivenUp reports whether the node suspects a in its own row, or could not even try to call it.
+func (s *State) GivenUp(a gossip.Address) bool {
+	m := s.members[a]
+	return m != nil && (m.silence.accusing || m.silence.untried())
 }
 
 // NeedsCall reports whether a verdict about a missing member waits for a call of the node: one that lets the node accuse

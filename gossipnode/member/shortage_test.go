@@ -10,6 +10,7 @@ import (
 	"syscall"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"gossiprpc/gossipnode/member"
 	"gossiprpc/gossipnode/member/membertest"
@@ -26,13 +27,7 @@ func TestALackOfDescriptorsIsNoEvidenceAgainstAPeer(t *testing.T) {
 			var all []*member.Cluster
 			for i := range 5 {
 				c := n.Config(numbered(i), numbered(0))
-				dial := c.Dial
-				c.Logger, c.Dial = slog.New(logs), func(ctx context.Context, network, to string) (net.Conn, error) {
-					if short.Load() {
-						return nil, lack
-					}
-					return dial(ctx, network, to)
-				}
+				c.Logger, c.Dial = slog.New(logs), failingWhile(&short, lack, c.Dial)
 				all = append(all, join(t, c))
 			}
 			pass(40 * fail)
@@ -56,5 +51,47 @@ func TestALackOfDescriptorsIsNoEvidenceAgainstAPeer(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+// A member that cannot call its peers does not know whether it is in a partition, so it must not act.
+func TestALackOfDescriptorsHidesNoPartition(t *testing.T) {
+	for _, small := range []int{1, 2} {
+		synctest.Test(t, func(t *testing.T) {
+			n := membertest.NewNetwork()
+			var short atomic.Bool
+			var all []*member.Cluster
+			var side []string
+			for i := range 5 {
+				c := n.Config(numbered(i), numbered(0))
+				if c.Quorum, c.Logger = 3, slog.New(logs); i < small {
+					c.Dial, side = failingWhile(&short, syscall.EMFILE, c.Dial), append(side, c.Name)
+				}
+				all = append(all, join(t, c))
+			}
+			pass(10 * fail)
+			short.Store(true)
+			n.Cut(side...)
+			for _, wait := range []time.Duration{3 * fail, 50 * fail} {
+				pass(wait)
+				for _, c := range all[:small] {
+					if h := c.Health(); h.Ready || !h.CutOff {
+						t.Errorf("%s, one of %d on the small side, has %+v", c.Name(), small, h)
+					}
+				}
+			}
+		})
+	}
+}
+
+type dialFunc = func(ctx context.Context, network, to string) (net.Conn, error)
+
+// failingWhile returns a Dial that gives an error while short is set.
+func failingWhile(short *atomic.Bool, lack error, dial dialFunc) dialFunc {
+	return func(ctx context.Context, network, to string) (net.Conn, error) {
+		if short.Load() {
+			return nil, lack
+		}
+		return dial(ctx, network, to)
 	}
 }

@@ -100,6 +100,6 @@ func (p *Machine) knocked(e machine.Ended) {
 	}
 	cause := e.Error.Cause
 	p.feed(protocol.Failed{
-		ID: id, Refused: cause == machine.Refused, Unreachable: cause == machine.Unreachable, Dropped: cause == machine.Exhausted,
+		ID: id, Refused: cause == machine.Refused, Unreachable: cause == machine.Unreachable, Exhausted: cause == machine.Exhausted,
 	})
 }

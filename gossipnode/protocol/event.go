@@ -39,6 +39,8 @@ type Failed struct {
 	Refused bool
 	// Unreachable says that a call without a message (see [Core.Await]) got no connection in time.
 	Unreachable bool
+	// Exhausted says that the node's own machine had no file descriptor or port for the call.
+	Exhausted bool
 }
 
 // Members is the provider's list in join order, the answer to [FetchMembers].

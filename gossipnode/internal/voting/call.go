@@ -28,8 +28,6 @@ type purpose struct {
 	expectsSilence bool
 	// expired is set once the call has counted as failed, although it may still get its answer. See expireCalls.
 	expired bool
-	// unsent is set if the call may be waiting for a file descriptor or a port, so that it is not the peer that is late.
-	unsent bool
 	// isSearch is set if the target may well not answer, such as a seed, a stranger or a member that failed long ago.
 	isSearch bool
 	// callsBack is set if the call only checks that a message's sender can be called. See callback.go.
@@ -54,10 +52,11 @@ type callOutcome uint8
 const (
 	answered callOutcome = iota
 	failed
-	dropped     // the call was not made, because too many were pending, or the machine lacked a resource
+	dropped     // the call was not made, because too many were pending
 	unsupported // the peer does not know this kind of message
 	refused     // no process listens, or another node has answered
 	unreachable // a TCP probe got no connection
+	exhausted   // the node's own machine had no file descriptor or port left
 )
 
 // track records the purpose of a pending call. The ID 0 means that no call was made.
@@ -93,6 +92,8 @@ func outcomeOf(f protocol.Failed) callOutcome {
 	switch {
 	case f.Dropped:
 		return dropped
+	case f.Exhausted:
+		return exhausted
 	case f.Unsupported:
 		return unsupported
 	case f.Refused:
@@ -161,8 +162,25 @@ func (n *Voter) asUnanswered(c call, o callOutcome) agreement.Unanswered {
 		in.Cause = agreement.Refused
 	case unreachable:
 		in.Cause = agreement.Unreachable
+	case exhausted:
+		in.Cause = agreement.Exhausted
 	}
 	return in
+}
+
+// noteShortage handles a call or a TCP probe for which the node's machine had no file descriptor or port. The next late
+// calls are probably waiting for one too.
+func (n *Voter) noteShortage(c call) {
+	n.shortUntil = n.clock + n.stall + n.timing.Fail
+	n.decide(n.asUnanswered(c, exhausted))
+}
+
+// asLate converts a pending call that is late to an input for the agreement.
+func (n *Voter) asLate(c call) agreement.Unanswered {
+	if n.clock < n.shortUntil {
+		return n.asUnanswered(c, exhausted)
+	}
+	return n.asUnanswered(c, failed)
 }
 
 // waitsFor reports whether a call to a peer has been pending for at least the given time. Further calls would then

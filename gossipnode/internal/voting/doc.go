@@ -23,7 +23,7 @@
 //   - unanswered: one failed call is no accusation, unless another member accuses too, or the process hangs.
 //   - noteStall: calls from before a stall of the node itself do not count.
 //   - Voter.backlogged: nor do calls while the node is T_fail behind with its events.
-//   - Voter.knockEnded: nor do calls that wait for a file descriptor or a port of the node's own machine.
+//   - Voter.noteShortage: nor do calls that lack a file descriptor or a port, except towards being cut off.
 //   - excused: nor do routine calls over a link that is known to be bad, while another member watches the target.
 //   - witnessed: a quiet node must have opened a new connection to any member since the silence began.
 //   - accuses: a vote must be newer than the silence, and must not come from a member that the node accuses.
@@ -34,7 +34,7 @@
 //   - failed: after a wait of more than T_fail, the votes must be recent.
 //   - reachesQuorum: a quorum must have given signs of life since the silence began.
 //   - called: a member is not absent while it calls, or while a caller lists it as alive.
-//   - absentSince: a new process that falls silent at once does not end the absence of its name.
+//   - absentSince: a new process that crashes at once does not end the absence of its name.
 //   - recovered: a process that was declared failed must keep answering for a while before it returns.
 //
 // No limit on calls delays a verdict, unless answers are slow: see Voter.probeSilent and Quiet.continueWalk.

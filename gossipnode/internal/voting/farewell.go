@@ -128,7 +128,7 @@ func (n *Voter) farewellEnded(c call, o callOutcome) {
 	switch o {
 	case answered:
 		n.farewell.heard = true
-	case failed, dropped:
+	case failed, dropped, exhausted:
 		n.farewell.untold = append(n.farewell.untold, c.To)
 		return // the next heartbeat tries again
 	}

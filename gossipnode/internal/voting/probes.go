@@ -49,7 +49,7 @@ func (n *Voter) knockAt(peer gossip.Address, called, within time.Duration) {
 }
 
 // knockEnded handles the outcome of a TCP probe. If the probe got no connection, the late call that it checks counts
-// as unanswered too. If the node's own machine could not open one, the late call may be waiting for the same reason.
+// as unanswered too.
 func (n *Voter) knockEnded(c call, o callOutcome) {
 	switch o {
 	case answered:
@@ -57,13 +57,8 @@ func (n *Voter) knockEnded(c call, o callOutcome) {
 	case refused, unreachable:
 		n.decide(agreement.Unanswered{Node: c.To, Called: n.instant(c.knockFor)})
 		n.decide(n.asUnanswered(c, o))
-	case dropped:
-		for id, late := range n.calls {
-			if late.To == c.To {
-				late.unsent = true
-				n.track(id, late.purpose)
-			}
-		}
+	case exhausted:
+		n.noteShortage(c)
 	}
 }
 

@@ -83,7 +83,7 @@ func (n *Voter) answerWindow(peer gossip.Address) time.Duration {
 // knockTimeout returns the timeout of a TCP probe for a late call. It is longer for a peer that has never answered, which
 // may be far away. If that peer has probably failed, the first probe is short all the same, and the next ones correct it.
 func (n *Voter) knockTimeout(late call) time.Duration {
-	if _, known := n.quickest[late.To]; known || late.expectsSilence && !n.state.Accuses(late.To) {
+	if _, known := n.quickest[late.To]; known || late.expectsSilence && !n.state.GivenUp(late.To) {
 		return n.answerWindow(late.To)
 	}
 	return max(n.answerWindow(late.To), n.timing.Fail/4)
@@ -104,7 +104,7 @@ func (n *Voter) expireCalls() {
 	for _, c := range n.sortedCalls(func(c call) bool { return n.clock >= n.expiresAt(c) }) {
 		c.expired = true
 		if n.track(c.id, c.purpose); !n.backlogged() {
-			n.decide(n.asUnanswered(c, failed))
+			n.decide(n.asLate(c))
 		}
 	}
 }

@@ -71,7 +71,7 @@ func (n *Quiet) continueWalk() {
 	}
 	run := 0
 	for _, a := range w.unanswered {
-		if n.state.Accuses(a) {
+		if n.state.GivenUp(a) {
 			run++
 		}
 	}

@@ -46,6 +46,8 @@ type Voter struct {
 	quickest map[gossip.Address]shortestRoundTrip
 	// backlogUntil is the time until which the node assumes that it is behind with its events. See noteBacklog.
 	backlogUntil time.Duration
+	// shortUntil is the time until which the node assumes that its machine lacks descriptors. See noteShortage.
+	shortUntil time.Duration
 	// roundAt is when the node last began a round that it has not skipped.
 	roundAt  time.Duration
 	incoming incomingCalls
@@ -170,8 +172,8 @@ func (n *Voter) noteBeat() {
 	n.tendEndpoints()
 	var knocks []call
 	for _, c := range n.sortedCalls(func(c call) bool { return c.knockFor == 0 }) {
-		if n.late(c) && !c.unsent && !n.backlogged() {
-			n.decide(n.asUnanswered(c, failed))
+		if n.late(c) && !n.backlogged() {
+			n.decide(n.asLate(c))
 		}
 		if n.clock-c.At >= n.answerWindow(c.To) && n.state.WantsKnock(n.asUnanswered(c, failed)) {
 			knocks = append(knocks, c)
@@ -201,6 +203,8 @@ func (n *Voter) callEnded(c call, o callOutcome) {
 		if c.asksForCall {
 			n.incoming.lastDueAt = n.clock
 		}
+	} else if o == exhausted {
+		n.noteShortage(c)
 	} else if o != dropped && !n.backlogged() {
 		n.decide(n.asUnanswered(c, o))
 	}
