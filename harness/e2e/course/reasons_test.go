@@ -46,6 +46,7 @@ func mean(v []float64) []float64 {
 
 const (
 	verdictTime    = "verdict_s"
+	firstSuspicion = "first_suspicion_s"
 	lastSuspicion  = "last_suspicion_s"
 	wrongVerdicts  = "false_verdicts"
 	observersWrong = "wrong_suspicion_percent"
@@ -67,6 +68,11 @@ func lateMessages(before string) string {
 func deafMonitor(before, after string) string {
 	return fmt.Sprintf("cluster 8 brr; await settled; partition monitor; sleep %s; kill node6; sleep %s; heal"+
 		"; await dead node6 within 2*bound", before, after)
+}
+
+// settledDeath kills a node of a settled cluster, after a calm.
+func settledDeath(cluster string) string {
+	return "cluster " + cluster + "; await settled; calm 30s" + death
 }
 
 var reasons = []reason{
@@ -97,6 +103,21 @@ var reasons = []reason{
 			"nor with a lower least deviation", "cluster 8 rr detector=phi fail=4s; await joined; sleep 6m; calm 3m",
 			observersWrong, each, 0, 0,
 		},
+	}},
+	{"11-choose", "with a T_fail of 30 s, the first observer does so after about 7 s", []experiment{
+		{"with the check", settledDeath("16 scrr fail=30s"), firstSuspicion, each, 5.5, 9.5},
+		{"without it", settledDeath("16 rr fail=30s"), firstSuspicion, each, 27, 30},
+	}},
+	{"11-choose", "Only that node's own call ends a suspicion. So `scrr` seems faster with more nodes", []experiment{
+		{"8 nodes", settledDeath("8 scrr"), verdictTime, mean, 13, 17},
+		{"8 nodes: few suspect it before", settledDeath("8 scrr"), observersWrong, each, 15, 30},
+		{"24 nodes", settledDeath("24 scrr"), verdictTime, mean, 9, 12},
+		{"24 nodes: most suspect it before", settledDeath("24 scrr"), observersWrong, each, 75, 90},
+		{"24 nodes, and any news ends a suspicion", settledDeath("24 rr"), verdictTime, mean, 25, 35},
+	}},
+	{"11-choose", "With the longer T_fail they do not, and more nodes make it slower", []experiment{
+		{"8 nodes, longer T_fail", settledDeath("8 scrr fail=30s"), verdictTime, mean, 29, 31},
+		{"16 nodes, longer T_fail", settledDeath("16 scrr fail=30s"), verdictTime, mean, 36, 45},
 	}},
 	{"02-predict", "With 8, 16 or 32 nodes it takes at most T_fail + log2 n rounds", []experiment{
 		{"8 nodes", "cluster 8 brr; await settled" + death, verdictTime, each, 10, 19},
@@ -163,7 +184,7 @@ var reasons = []reason{
 			verdictTime, mean, 11, 20,
 		},
 	}},
-	{"11-no-common-clock", "Here that causes no false suspicion. They all come from T_fail", []experiment{
+	{"11-no-common-clock", "causes no false suspicion here. They all come from T_fail", []experiment{
 		{
 			"longer T_fail, common rounds", "cluster 8 scrr align=true fail=13s; await settled; calm 100s",
 			observersWrong, each, 0, 0,
