@@ -61,18 +61,3 @@ func (m Mix) golang(nodes int) int {
 	}
 	return count
 }
-
-// Required reports whether a run must pass.
-//
-// With a Go monitor and at least as many Go nodes as Python nodes, the verdicts in all three cases
-// must be correct. With a Python monitor, the Go nodes must report the truth to it.
-//
-// Other mixes need not pass, because of two weaknesses of the original. It never suspects an
-// endpoint that it knows only from digests, and a node whose scheduler has stopped is silent
-// although it runs.
-func (m Mix) Required(nodes int) bool {
-	if m.Python(harness.Monitor) {
-		return m.golang(nodes) > 0
-	}
-	return 2*m.golang(nodes) >= nodes
-}

@@ -20,9 +20,8 @@ import (
 )
 
 // TestMixed runs every mix with two of the protocols, and every protocol with at least two mixes. The
-// command "go tool mage interop:mixed local" runs them all, which takes twice as long. The runs that must
-// pass come one after the other. They have a fifth of the original's intervals, and processes that wait
-// for a processor would look dead.
+// command "go tool mage interop:mixed local" runs them all, which takes twice as long. The runs come one after
+// the other. They have a fifth of the original's intervals, and processes that wait for a processor would look dead.
 func TestMixed(t *testing.T) {
 	if runtime.GOOS == "windows" {
 		t.Skip("no signals there")
@@ -37,9 +36,6 @@ func TestMixed(t *testing.T) {
 			}
 			t.Run(mix.Name+"/"+spec.Name, func(t *testing.T) {
 				o := DefaultOptions()
-				if !mix.Required(o.Nodes) {
-					t.Parallel()
-				}
 				o.Runs = t.TempDir()
 				report, err := Run(t.Context(), o, mix, spec)
 				if err != nil {
@@ -47,10 +43,6 @@ func TestMixed(t *testing.T) {
 				}
 				for _, c := range report.Cases {
 					t.Logf("%s: %s after %.1f s %s", c.Name, c.Verdict, c.Took.Seconds(), c.Note)
-				}
-				if !report.Required {
-					t.Logf("seen: %s %q", report.Verdict, report.Reasons)
-					return
 				}
 				if report.Verdict != harness.Pass {
 					t.Errorf("%s: %q", report.Verdict, report.Reasons)
@@ -122,10 +114,9 @@ func TestMixesAreAllThatWasAskedFor(t *testing.T) {
 		python   int // out of 8 nodes
 		monitor  bool
 		provider bool
-		required bool
 	}{
-		"half": {4, false, false, true}, "nodes": {0, true, true, true}, "monitor": {8, false, true, false},
-		"provider": {8, true, false, false}, "node": {7, true, true, true},
+		"half": {4, false, false}, "nodes": {0, true, true}, "monitor": {8, false, true},
+		"provider": {8, true, false}, "node": {7, true, true},
 	} {
 		i := slices.IndexFunc(Mixes(), func(m Mix) bool { return m.Name == name })
 		if i < 0 {
@@ -134,8 +125,8 @@ func TestMixesAreAllThatWasAskedFor(t *testing.T) {
 		}
 		m := Mixes()[i]
 		if 8-m.golang(8) != want.python || m.Python(harness.Monitor) != want.monitor ||
-			m.Python(harness.Provider) != want.provider || m.Required(8) != want.required {
-			t.Errorf("%s: %d of 8 nodes are Go's, required %t", name, m.golang(8), m.Required(8))
+			m.Python(harness.Provider) != want.provider {
+			t.Errorf("%s: %d of 8 nodes are Go's", name, m.golang(8))
 		}
 	}
 }

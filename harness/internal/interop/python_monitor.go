@@ -19,7 +19,7 @@ import (
 
 // watch runs a mix with a Python monitor. The run passes if three things are true: every Go node
 // reports that it suspects the dead node, no live node is suspected by all Go nodes, and the menu
-// ends case 1.
+// ends case 1. A mix without Go nodes tests the provider: see [pythonMonitorDriver.checkProvider].
 func watch(ctx context.Context, o Options, b harness.Backend, spec protocol.Spec, report Report) (Report, error) {
 	options := o.scenario(b, spec)
 	report.seed = cmp.Or(o.seed, 1)
@@ -39,7 +39,7 @@ func watch(ctx context.Context, o Options, b harness.Backend, spec protocol.Spec
 		session: s, cluster: s.Cluster(), options: o, mix: report.Mix,
 		bound: p.DetectionBound(o.Nodes, 1),
 	}
-	report.Verdict, report.Reasons = w.judge(w.run(ctx))
+	report.Verdict, report.Reasons = w.judge(w.run(ctx, spec.Name))
 	report.Cases, report.Folder = w.cases, s.Folder()
 	return report, s.Close()
 }
@@ -78,11 +78,14 @@ func (w *pythonMonitorDriver) judge(err error) (harness.Verdict, []string) {
 	return verdict, reasons
 }
 
-func (w *pythonMonitorDriver) run(ctx context.Context) error {
+func (w *pythonMonitorDriver) run(ctx context.Context, protocol string) error {
 	for _, line := range []string{"allow dead others", "await joined"} { // the cases compare the verdicts themselves
 		if met, err := w.session.Try(line); err != nil || !met {
 			return cmp.Or(err, harness.Unmet(errors.New("the nodes have not joined")))
 		}
+	}
+	if w.mix.golang(w.options.Nodes) == 0 {
+		return w.checkProvider(ctx, protocol)
 	}
 	nodes := w.cluster.Nodes()
 	victim := nodes[w.options.Nodes-1]
@@ -119,9 +122,7 @@ func (w *pythonMonitorDriver) runCase(ctx context.Context, menu string, dead []s
 		if err := w.suspected(ctx, names[0], at); err != nil {
 			return err
 		}
-		// Without Go nodes this case is all that can be checked, so it counts. Such a run is not required.
-		goNodes := w.mix.golang(w.options.Nodes)
-		otherwise, seen = harness.Fail, goNodes > 0 && 2*goNodes < w.options.Nodes
+		otherwise, seen = harness.Fail, 2*w.mix.golang(w.options.Nodes) < w.options.Nodes
 	}
 	c, err := w.menuEnds(ctx, "case "+menu+" ("+what+")", at, otherwise)
 	if err != nil {
@@ -144,9 +145,6 @@ func (w *pythonMonitorDriver) runCase(ctx context.Context, menu string, dead []s
 // suspected waits until the Go nodes' rows of the suspect matrix are right, and records the result
 // as a case.
 func (w *pythonMonitorDriver) suspected(ctx context.Context, victim string, at time.Time) error {
-	if w.mix.golang(w.options.Nodes) == 0 {
-		return nil
-	}
 	rows := Case{Name: "Go nodes suspect " + victim, Verdict: harness.Pass}
 	detail := ""
 	err := w.session.Until("the Go nodes to suspect "+victim, w.bound, func() (ok bool, _ string, err error) {

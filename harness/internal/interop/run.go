@@ -47,7 +47,6 @@ type Case struct {
 type Report struct {
 	Mix      Mix
 	Protocol string
-	Required bool            // the run must pass: see [Mix.Required]
 	Verdict  harness.Verdict // the verdict on the whole run
 	Reasons  []string
 	Cases    []Case
@@ -58,8 +57,8 @@ type Report struct {
 	took  time.Duration
 }
 
-// Run runs a mix. With a Go monitor it runs the script mixed.txt. With a Python monitor it runs the
-// parts of the script that the monitor supports. An error means that the mix could not be run.
+// Run runs a mix. With a Go monitor it runs the script mixed.txt. With a Python monitor it checks
+// the Go processes directly. An error means that the mix could not be run.
 func Run(ctx context.Context, o Options, m Mix, spec protocol.Spec) (Report, error) {
 	backend := harness.Backend(Backend{Mix: m})
 	if o.Start != nil {
@@ -70,7 +69,7 @@ func Run(ctx context.Context, o Options, m Mix, spec protocol.Spec) (Report, err
 		run = watch
 	}
 	began := time.Now()
-	report, err := run(ctx, o, backend, spec, Report{Mix: m, Protocol: spec.Name, Required: m.Required(o.Nodes)})
+	report, err := run(ctx, o, backend, spec, Report{Mix: m, Protocol: spec.Name})
 	report.began, report.took = began, time.Since(began)
 	return report, err
 }

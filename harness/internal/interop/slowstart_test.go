@@ -25,13 +25,17 @@ func (b altered) Start(ctx context.Context, s harness.ClusterSpec) (harness.Clus
 	return python.Local{}.StartWith(ctx, s, b.commands)
 }
 
+func mixNamed(name string) Mix {
+	return Mixes()[slices.IndexFunc(Mixes(), func(m Mix) bool { return m.Name == name })]
+}
+
 // withSlowNode returns the backend of a mixture of up to four nodes, one of which starts with a delay.
 func withSlowNode(t *testing.T, mixture, node, delay string) altered {
 	t.Helper()
 	needs.Seconds(t)
 	needs.Unix(t, "signals")
 	t.Parallel()
-	mix := Mixes()[slices.IndexFunc(Mixes(), func(m Mix) bool { return m.Name == mixture })]
+	mix := mixNamed(mixture)
 	commands := needPython(t).Instead(4, mix.Python)
 	commands[node] = append(commands[node], "--start-delay", delay)
 	return altered{Backend{Mix: mix}, commands}

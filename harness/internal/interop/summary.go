@@ -28,43 +28,36 @@ func (peers Peers) conclude(out io.Writer, v settings.Values, reports []Report, 
 		printCases(screen, reports)
 	}
 	printGrid(screen, reports)
-	printOptional(screen, reports)
-	if !v.Details {
-		printFirstReasons(screen, reports)
-	}
 	var cases []junit.Case
 	for _, r := range reports {
 		repeat := peers.repeat(v, r)
 		cases = append(cases, r.testCase(repeat))
-		if r.Verdict != harness.Pass && (r.Required || v.Details) {
+		if r.Verdict != harness.Pass {
 			printReasons(screen, r, repeat)
 		}
 	}
 	if !v.Details {
-		fmt.Fprintln(screen, "\nDETAILS=on shows each test case, and all reasons.")
+		fmt.Fprintln(screen, "\nDETAILS=on shows each test case.")
 	}
-	result, runs := judgeRequired(reports), v.Runs
+	result, runs := judgeAll(reports), v.Runs
 	if result == nil && stopped == nil {
-		fmt.Fprintf(screen, "\n%s; logs in %s\n", screen.Paint(terminal.Good, "all required runs passed"), runs)
+		fmt.Fprintf(screen, "\n%s; logs in %s\n", screen.Paint(terminal.Good, "all runs passed"), runs)
 	}
 	return errors.Join(result, stopped, batch.WriteJUnit(runs, "interop", cases, stopped))
 }
 
-// judgeRequired returns an error with exit code 1 if a required run has failed, and else 2 if one is unknown.
-func judgeRequired(reports []Report) error {
-	required, count := 0, map[harness.Verdict]int{}
+// judgeAll returns an error with exit code 1 if a run has failed, and else 2 if one is unknown.
+func judgeAll(reports []Report) error {
+	count := map[harness.Verdict]int{}
 	for _, r := range reports {
-		if r.Required {
-			required++
-			count[r.Verdict]++
-		}
+		count[r.Verdict]++
 	}
-	others := required - count[harness.Pass]
+	others := len(reports) - count[harness.Pass]
 	switch {
 	case count[harness.Fail] > 0:
-		return commands.Failed("%d of %d required runs did not pass", others, required)
+		return commands.Failed("%d of %d runs did not pass", others, len(reports))
 	case others > 0:
-		return commands.Unknown("%d of %d required runs have no clear result", others, required)
+		return commands.Unknown("%d of %d runs have no clear result", others, len(reports))
 	}
 	return nil
 }
@@ -76,17 +69,13 @@ func (peers Peers) repeat(v settings.Values, r Report) string {
 	return s.Mage("interop:mixed " + string(peers))
 }
 
-// testCase returns a report for CI. A run that need not pass counts as skipped if it does not.
+// testCase returns a report for CI.
 func (r Report) testCase(repeat string) junit.Case {
-	c := junit.Case{
+	return junit.Case{
 		Class: "interop." + r.Mix.Name, Name: r.Protocol, Outcome: batch.JUnitOutcome(r.Verdict),
 		Reason: strings.Join(r.Reasons, "\n") + "\nrepeat it: " + repeat, Folder: r.Folder, Began: r.began,
 		Took: r.took,
 	}
-	if !r.Required && r.Verdict != harness.Pass {
-		c.Outcome, c.Reason = junit.Skipped, fmt.Sprintf("%s, but not required: %s", r.Verdict, c.Reason)
-	}
-	return c
 }
 
 // printGrid prints a row for each mixture and a column for each protocol.
@@ -99,10 +88,10 @@ func printGrid(screen *terminal.Screen, reports []Report) {
 		}
 		verdicts[[2]string{r.Mix.Name, r.Protocol}] = r.Verdict
 	}
-	columns := []terminal.Column{{Title: "mixture"}, {Title: "Go processes", Wrap: 16}, {Title: "required"}}
+	columns := []terminal.Column{{Title: "mixture"}, {Title: "Go processes", Wrap: 16}}
 	t := terminal.Table{Columns: append(columns, terminal.Titled(protocols...)...), Colour: colourVerdicts}
 	for _, r := range firstOfEachMix(reports) {
-		row := []any{r.Mix.Name, r.Mix.ours, yesOrNo(r.Required)}
+		row := []any{r.Mix.Name, r.Mix.ours}
 		for _, name := range protocols {
 			row = append(row, verdicts[[2]string{r.Mix.Name, name}])
 		}
@@ -116,51 +105,12 @@ func firstOfEachMix(reports []Report) []Report {
 	return slices.CompactFunc(slices.Clone(reports), func(a, b Report) bool { return a.Mix.Name == b.Mix.Name })
 }
 
-// printOptional says which mixtures need not pass, and why.
-func printOptional(screen *terminal.Screen, reports []Report) {
-	var names []string
-	for _, r := range firstOfEachMix(reports) {
-		if !r.Required {
-			names = append(names, strconv.Quote(r.Mix.Name))
-		}
-	}
-	if len(names) > 0 {
-		text := "In " + strings.Join(names, " and ") + " all nodes are Python nodes, so the results depend on the " +
-			"original's own bugs: its nodes can overlook a dead peer, and suspect live ones. These runs do not " +
-			"affect the exit code. With a Python monitor only case 1 counts, and in \"node\" only the Go node's report. " +
-			"A process or Python thread that crashes fails any run."
-		fmt.Fprintf(screen, "\n%s\n", screen.Fill(text, 0))
-	}
-}
-
-// printFirstReasons prints one line for each run that has not passed and is not required. The required runs get
-// [printReasons].
-func printFirstReasons(screen *terminal.Screen, reports []Report) {
-	gap := "\n"
-	for _, r := range reports {
-		if r.Verdict != harness.Pass && !r.Required {
-			reason, _, _ := strings.Cut(strings.Join(r.Reasons, "\n"), "\n")
-			line := fmt.Sprintf("%s %s: %s: %s", r.Mix.Name, r.Protocol, r.verdictText(screen), reason)
-			fmt.Fprintln(screen, gap+screen.Fill(line, 2))
-			gap = ""
-		}
-	}
-}
-
 func printReasons(screen *terminal.Screen, r Report, repeat string) {
-	fmt.Fprintf(screen, "\n%s %s: %s\n", r.Mix.Name, r.Protocol, r.verdictText(screen))
+	fmt.Fprintf(screen, "\n%s %s: %s\n", r.Mix.Name, r.Protocol, commands.PaintVerdict(screen, r.Verdict))
 	for _, reason := range r.Reasons {
 		fmt.Fprintln(screen, screen.Fill("  "+reason, 4))
 	}
 	fmt.Fprintf(screen, "  logs in %s\n  repeat it: %s\n", r.Folder, repeat)
-}
-
-// verdictText returns the verdict in its colour, or with a remark if it does not count.
-func (r Report) verdictText(screen *terminal.Screen) string {
-	if !r.Required && r.Verdict != harness.Pass {
-		return string(r.Verdict) + " (not required)"
-	}
-	return commands.PaintVerdict(screen, r.Verdict)
 }
 
 // printCases prints a row for each test case of each run.
@@ -178,7 +128,7 @@ func printCases(screen *terminal.Screen, reports []Report) {
 	}
 	for _, r := range reports {
 		for _, c := range r.Cases {
-			t.Row(r.Mix.Name+" "+r.Protocol, c.Name, yesOrNo(r.Required && !c.Seen), c.Verdict,
+			t.Row(r.Mix.Name+" "+r.Protocol, c.Name, yesOrNo(!c.Seen), c.Verdict,
 				fmt.Sprintf("%.1f", c.Took.Seconds()), c.Note)
 		}
 	}

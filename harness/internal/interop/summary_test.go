@@ -35,7 +35,7 @@ func (others verdicts) conclude(t *testing.T, environ ...string) (summary, xml s
 		for _, spec := range protocol.All() {
 			name := mix.Name + " " + spec.Name
 			r := Report{
-				Mix: mix, Protocol: spec.Name, Required: mix.Required(8), Verdict: harness.Pass, seed: 7,
+				Mix: mix, Protocol: spec.Name, Verdict: harness.Pass, seed: 7,
 				Folder: filepath.Join(runs, name), Cases: []Case{{Name: "kill node8", Verdict: harness.Pass}},
 			}
 			if verdict, ok := others[name]; ok {
@@ -59,8 +59,9 @@ func TestExitCode(t *testing.T) {
 		code   int
 		counts string
 	}{
-		{verdicts{"monitor rr": harness.Fail}, 0, `failures="0" errors="0" skipped="1"`},
-		{verdicts{"half rr": harness.Unknown, "monitor rr": harness.Fail}, 2, `failures="0" errors="1" skipped="1"`},
+		{verdicts{}, 0, `failures="0" errors="0" skipped="0"`},
+		{verdicts{"monitor rr": harness.Fail, "provider rr": harness.Fail}, 1, `failures="2" errors="0" skipped="0"`},
+		{verdicts{"half rr": harness.Unknown}, 2, `failures="0" errors="1" skipped="0"`},
 		{verdicts{"half rr": harness.Unknown, "node brr": harness.Fail}, 1, `failures="1" errors="1" skipped="0"`},
 	} {
 		if _, xml, code := c.others.conclude(t); code != c.code || !strings.Contains(xml, `tests="20" `+c.counts) {
@@ -73,9 +74,9 @@ func TestSummary(t *testing.T) {
 	others := verdicts{"half rr": harness.Unknown, "monitor random": harness.Fail}
 	short, _, _ := others.conclude(t, "SPEED=5", "TOGETHER=2")
 	for _, want := range []string{
-		`\nhalf .* yes +pass +unknown +pass +pass\n`, `\nmonitor .* no +fail +pass +pass +pass\n`,
-		`"monitor" and "provider" all nodes are Python`, `reason of half rr`,
-		`\nmonitor random: fail \(not required\): reason of monitor random\n`,
+		`\nhalf .* +pass +unknown +pass +pass\n`, `\nmonitor .* +fail +pass +pass +pass\n`,
+		`reason of half rr`,
+		`\nmonitor random: fail\n  reason of monitor random\n  more on monitor random\n`,
 		`repeat it: PROTOCOL=rr SEED=7 SPEED=5 go tool mage interop:mixed local\n`,
 	} {
 		if !regexp.MustCompile(want).MatchString(short) {
@@ -83,10 +84,8 @@ func TestSummary(t *testing.T) {
 		}
 	}
 	long, _, _ := others.conclude(t, "DETAILS=on")
-	for _, detail := range []string{"kill node8", "more on monitor random"} {
-		if strings.Contains(short, detail) || !strings.Contains(long, detail) {
-			t.Errorf("want %q only with DETAILS=on:\n%s\n%s", detail, short, long)
-		}
+	if detail := "kill node8"; strings.Contains(short, detail) || !strings.Contains(long, detail) {
+		t.Errorf("want %q only with DETAILS=on:\n%s\n%s", detail, short, long)
 	}
 }
 

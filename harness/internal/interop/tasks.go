@@ -11,6 +11,7 @@ import (
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/backend/image"
 	"gossiprpc/harness/internal/backend/python"
+	"gossiprpc/harness/internal/commands"
 	"gossiprpc/harness/internal/commands/batch"
 	"gossiprpc/harness/internal/commands/settings"
 	"gossiprpc/harness/internal/support/terminal"
@@ -22,7 +23,7 @@ import (
 type Peers string
 
 // Run implements `mage interop:mixed PEERS`.
-// It returns an error if a required run has not passed. If ctx ends early, it prints the results so far.
+// It returns an error if a run has not passed. If ctx ends early, it prints the results so far.
 func (peers Peers) Run(ctx context.Context, out io.Writer, v settings.Values) error {
 	o := DefaultOptions()
 	if v.Nodes != o.Nodes {
@@ -51,7 +52,7 @@ func (peers Peers) Run(ctx context.Context, out io.Writer, v settings.Values) er
 	}
 	reports, err := batch.Batch[Report]{
 		Jobs: jobs(o, protocols(v)), Together: cmp.Or(v.Together, fit(backend, o)), Details: v.Details,
-		Verdict: func(r Report) string { return r.verdictText(terminal.On(out)) },
+		Verdict: func(r Report) string { return commands.PaintVerdict(terminal.On(out), r.Verdict) },
 	}.Run(ctx, out)
 	return peers.conclude(out, v, reports, err)
 }
@@ -103,7 +104,7 @@ func job(o Options, mix Mix, spec protocol.Spec) batch.Job[Report] {
 		if err != nil {
 			return r, fmt.Errorf("mixture %s, %s: %w", mix.Name, spec.Name, err)
 		}
-		fmt.Fprintf(out, "%s; logs in %s\n", r.verdictText(terminal.On(out)), r.Folder)
+		fmt.Fprintf(out, "%s; logs in %s\n", commands.PaintVerdict(terminal.On(out), r.Verdict), r.Folder)
 		for _, reason := range r.Reasons {
 			fmt.Fprintln(out, " ", reason)
 		}

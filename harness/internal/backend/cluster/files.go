@@ -50,7 +50,12 @@ func (p *process) lastLife(log []byte) string { return string(log[min(p.logged, 
 
 // MenuOutput implements [harness.Cluster].
 func (c *Cluster) MenuOutput(ctx context.Context) (string, error) {
-	text, err := c.fetch(ctx, harness.Monitor, "monitor.out")
+	return c.Output(ctx, harness.Monitor)
+}
+
+// Output returns everything that a process has printed on its terminal so far.
+func (c *Cluster) Output(ctx context.Context, name string) (string, error) {
+	text, err := c.fetch(ctx, name, name+".out")
 	return string(text), err
 }
 

@@ -152,6 +152,7 @@ def shook_hands(peer):
 # --- gossip ----------------------------------------------------------------
 
 def receiveGossip(told, sender):
+    print("++++> Gossip received from--> " + sender)
     if protocol == SCRR:
         sequence_check(sender)
     for address, entry in told.items():
@@ -221,6 +222,7 @@ def targets_round_robin():
     while True:
         with lock:
             cycle = list({a for a in digest if a != me})
+        print("------ Starting Round Robin Rounds -------")
         if not cycle:
             raise IndexError("nobody to gossip to")  # FAULT
         yield from cycle
@@ -230,6 +232,7 @@ def targets_binary():
     while True:
         members = provider.getMapping()
         place = members.index(me)
+        print("------ Starting Binary Round Robin Rounds -------")
         for r in range(int(math.log2(len(members))) + 2):
             yield members[(place + 2 ** r) % len(members)]  # FAULT: itself among them
 
@@ -256,6 +259,8 @@ def gossip_round(targets):
     with lock:
         known = target in shaken
         own = {a: list(e) for a, e in digest.items()}
+    if protocol != RANDOM:  # interop:mixed reads the original's lines, so these are the same
+        print("I'm gossiping to-->  " + target if known else "------> Initiate Handshake for: " + target)
     if known:
         attempt(rpc.proxy(target).receiveGossip, own, me)
     else:
