@@ -79,13 +79,13 @@ func TestFigures(t *testing.T) {
 		want                      string // texts, separated by "|"
 	}{
 		{
-			"all", "", "", "nodes=4,5 protocol=rr,brr", nodes, 3,
+			"all", "", "", "nodes=4,5 protocol=rr,brr", nodes, 9,
 			"Case 1: one node dies|Case 2: two die at once|Case 3: a node comes back|time in results.txt (s)|" +
 				"brr (Binary Round Robin)|from 2 runs (seeds 1 to 2)|95 % confidence interval|heartbeat interval 1 s, " +
-				"gossip interval 3 s, timeout T_fail 10 s|simulated|steady state|False failures in results.txt: 0 in all runs",
+				"gossip interval 3 s, timeout T_fail 10 s|simulated|steady state|messages in results.txt|false failures in",
 		},
 		{
-			"all", "--nodes=4", "", "protocol=brr,library", " protocol ", 3,
+			"all", "--nodes=4", "", "protocol=brr,library", " protocol ", 6,
 			"duration of the case (s)|4 nodes|With library: heartbeat interval 200 ms|verdicts by the nodes",
 		},
 		{

@@ -159,9 +159,8 @@ func (s *Sweep) choose(runs trial.Histories) (drawn, constant []history.Measure)
 	if len(drawn) > 0 || len(asked) == 0 {
 		return drawn, nil
 	}
-	if len(s.scripts) > 1 { // the cases need the room
-		constant, _ = split(asked[1:], func(m history.Measure) bool { return isConstant(m, runs) })
-		return asked[:1], constant
+	if len(s.scripts) > 1 { // the original's study asks for all three, even if one is always 0
+		return asked, nil
 	}
 	if constant, drawn = split(asked, func(m history.Measure) bool { return isConstant(m, runs) }); len(drawn) == 0 {
 		return asked[:1], asked[1:]
