@@ -25,13 +25,15 @@ func Answer(ctx context.Context, out io.Writer, v settings.Values) error {
 	screen := terminal.On(out)
 	fmt.Fprint(screen, screen.Fill(fmt.Sprintf("%d nodes, %.4g %% of all messages lost, a delay of %v each.\n\n",
 		q.Nodes, 100*q.Loss, q.Delay), 0))
-	all, err := q.recommend(ctx, screen)
+	a, err := q.recommend(ctx, screen)
+	all := a.all
 	if err != nil {
 		printPartial(screen, all)
 		return err
 	}
 	best, unmet := all[0], q.unmet(all[0])
 	if len(unmet) == 0 {
+		fmt.Fprint(screen, screen.Fill(a.aboutDefaults(), 0))
 		fmt.Fprintf(screen, "%s: %s\n", screen.Paint(terminal.Good, "Recommended"), best.Candidate)
 	} else {
 		fmt.Fprintf(screen, "%s. The closest is: %s\n",
@@ -45,6 +47,9 @@ func Answer(ctx context.Context, out io.Writer, v settings.Values) error {
 	for i, p := range all[1:] {
 		fmt.Fprint(screen, screen.Fill(fmt.Sprintf("%d. %s: %s\n", i+2, p.Candidate, q.behind(p, best)), 3))
 	}
+	if a.cutShort {
+		fmt.Fprint(screen, screen.Fill("The search ended early to save time. A higher --effort tries more.\n", 0))
+	}
 	fmt.Fprint(screen, "\n", best.Processes())
 	file, err := q.writeScript(screen, v.Figures, best)
 	if err == nil {
@@ -56,6 +61,25 @@ func Answer(ctx context.Context, out io.Writer, v settings.Values) error {
 	}
 	return errors.Join(err, fmt.Errorf("no candidate meets all requirements. With the closest one, %s%s",
 		strings.Join(unmet, ", and "), q.compromise(best)))
+}
+
+// aboutDefaults says that the recommended protocol needs no tuning, and what tuning gains. It returns "" if the defaults
+// miss a wish.
+func (a advice) aboutDefaults() string {
+	best, p := a.all[0], a.defaults
+	if p == nil {
+		return ""
+	}
+	text := fmt.Sprintf("The default settings of %s meet your requirements.", p.Protocol.Name)
+	if best.hasDefaults() {
+		return text + "\n\n"
+	}
+	text += fmt.Sprintf(" With them, detection took up to %s, and %s for a hung process. A node sent %s bytes a "+
+		"second.", seconds(p.slowest()), p.hang.slowestHang(), number(p.bytes))
+	if best.bytes < p.bytes {
+		text += " The settings below cause less traffic."
+	}
+	return text + "\n\n"
 }
 
 // printPartial prints the candidates that had finished when the work ended.
@@ -121,6 +145,7 @@ func (q requirements) table(p prediction) terminal.Table {
 	e := q.excess(p)
 	t.Row("detection time", brief(q.Within)+" at most", mark(e.time)+p.times())
 	t.Row("false failures a week", fmt.Sprintf("%g at most", q.FalseAlarms), mark(e.alarms)+p.alarmsSeen())
+	t.Row("detection time, hung process", "no limit", p.hang.slowestHang())
 	if p.rack != nil {
 		t.Row(fmt.Sprintf("detection time, rack of %d nodes", q.rackSize()), "no limit", p.rack.times())
 	}
@@ -155,6 +180,14 @@ func (p prediction) times() string {
 	}
 	return fmt.Sprintf("%s on average, %s at most in %d deaths", seconds(sum/time.Duration(len(p.found))), seconds(p.slowest()),
 		len(p.found))
+}
+
+// slowestHang returns the longest time from a hang to its verdict.
+func (p prediction) slowestHang() string {
+	if p.missed > 0 {
+		return "longer than the simulation"
+	}
+	return "up to " + seconds(p.slowest())
 }
 
 // alarmsSeen says how many false alarms there were.

@@ -3,6 +3,7 @@ package advise
 import (
 	"context"
 	"slices"
+	"time"
 
 	"gossiprpc/harness/internal/support/terminal"
 )
@@ -15,6 +16,21 @@ type contest struct {
 	tested []prediction
 	// dropped has the candidates with short simulations only.
 	dropped []prediction
+	// spent is the estimated processor time of all runs so far, and of those that it is reserved for.
+	spent time.Duration
+	// cutShort is set if a candidate was not tried, because the budget was spent.
+	cutShort bool
+}
+
+// allowance returns the budget for the next long test. It is half of what is left, so that others can follow.
+func (c *contest) allowance() time.Duration { return (c.scaled(searchBudget) - c.spent) / 2 }
+
+// mayGoOn reports whether another candidate may be tried. The first one always is.
+func (c *contest) mayGoOn() bool {
+	if len(c.tested) > 0 && c.allowance() <= 0 {
+		c.cutShort = true
+	}
+	return !c.cutShort
 }
 
 // chance is the factor by which a part of the runs may overstate a candidate's traffic.
@@ -48,15 +64,18 @@ func (c *contest) beaten(p prediction) bool {
 func (c *contest) enterScouts(ctx context.Context, alone bool) error {
 	const what = "short simulations"
 	scouts := c.scouts(alone)
-	tried, err := predict(ctx, c.screen, what, scouts[:1])
+	for _, s := range scouts {
+		c.fit(s, c.scaled(searchBudget)/6/time.Duration(len(scouts)))
+	}
+	tried, err := c.predict(ctx, what, scouts[:1])
 	// The candidates of one way differ in traffic by less than a factor of three.
 	if err == nil && !c.outpriced(c.adjusted(tried[0]).price()/3) {
 		var more []prediction
-		more, err = predict(ctx, c.screen, what, scouts[1:])
+		more, err = c.predict(ctx, what, scouts[1:])
 		tried = append(tried, more...)
 	}
 	for _, p := range c.finalists(tried) {
-		if tuned := c.adjusted(p); err == nil && !c.outpriced(tuned.price()) {
+		if tuned := c.adjusted(p); err == nil && !c.outpriced(tuned.price()) && c.mayGoOn() {
 			if err = c.enter(ctx, tuned.Candidate); err == nil {
 				continue
 			}
@@ -73,11 +92,12 @@ const mostRetries = 5
 // enter tests a candidate. If it is too slow, or leaves too little time for rare deaths, it gets shorter intervals.
 func (c *contest) enter(ctx context.Context, candidate Candidate) error {
 	for try := 0; ; try++ {
+		mayRetry := try < mostRetries && c.allowance() > 0
 		retries := func(p prediction) bool {
 			shorter := c.adjusted(p)
-			return try < mostRetries && c.tight(p) && shorter.Timing.Fail < p.Timing.Fail && !c.outpriced(shorter.price())
+			return mayRetry && c.tight(p) && shorter.Timing.Fail < p.Timing.Fail && !c.outpriced(shorter.price())
 		}
-		p, err := c.test(ctx, c.screen, candidate, func(p prediction) bool { return retries(p) || c.beaten(p) })
+		p, err := c.test(ctx, candidate, c.allowance(), func(p prediction) bool { return retries(p) || c.beaten(p) })
 		if err != nil {
 			return err
 		}

@@ -35,7 +35,7 @@ func TestASlowLoserGetsAnotherTry(t *testing.T) {
 func TestOnlyLosersAreCutShort(t *testing.T) {
 	c := newContest()
 	library := candidateNamed(t, "library")
-	whole, err := c.test(t.Context(), c.screen, library, never)
+	whole, err := c.test(t.Context(), library, c.allowance(), never)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -73,7 +73,7 @@ func TestPausesAreSimulated(t *testing.T) {
 	c.Pause = 15 * time.Second
 	library := candidateNamed(t, "library")
 	for bears, candidate := range map[bool]Candidate{false: library, true: c.withStall(library)} {
-		p, err := c.test(t.Context(), c.screen, candidate, func(prediction) bool { return true })
+		p, err := c.test(t.Context(), candidate, c.allowance(), func(prediction) bool { return true })
 		if err != nil || p.pauses == 0 || (len(c.unmet(p)) == 0) != bears || c.bearsPause(candidate) != bears {
 			t.Errorf("%s: %v, %s; want the pauses tolerated: %t", candidate.intervals(), err, p.pausesSeen(), bears)
 		}

@@ -31,6 +31,11 @@ func (q requirements) defaults() (all []Candidate) {
 	return all
 }
 
+func libraryDefaults() Candidate {
+	library, _ := catalog.ByName(settings.Library)
+	return Candidate{catalog.DefaultParameters(library), harness.NodesAlone}
+}
+
 // enterDefaults adds a detector whose defaults fulfil all wishes, if there is one. The search can miss it, because it
 // tries few detectors, and keeps the intervals well above the network's delay.
 func (c *contest) enterDefaults(ctx context.Context) error {
@@ -40,17 +45,16 @@ func (c *contest) enterDefaults(ctx context.Context) error {
 		s.Deaths = 1
 		short = append(short, s)
 	}
-	tried, err := predict(ctx, c.screen, "default settings, short simulations", short)
+	tried, err := c.predict(ctx, "default settings, short simulations", short)
 	if err != nil {
 		return err
 	}
 	slices.SortStableFunc(tried, c.compare)
-	fails := func(p prediction) bool { return p.slowest() > c.Within || p.paused > 0 }
 	for _, p := range tried {
-		if e := c.excess(p); max(e.time, e.bytes) > hopeless {
+		if e := c.excess(p); max(e.time, e.bytes) > hopeless || !c.mayGoOn() {
 			continue
 		}
-		if p, err = c.test(ctx, c.screen, p.Candidate, fails); err != nil {
+		if p, err = c.test(ctx, p.Candidate, c.allowance(), c.fails); err != nil {
 			return err
 		}
 		if len(c.unmet(p)) == 0 {
@@ -59,6 +63,36 @@ func (c *contest) enterDefaults(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// fails reports whether the first runs of a candidate have already missed a wish.
+func (q requirements) fails(p prediction) bool {
+	return p.slowest() > q.Within || p.paused > 0 || q.excess(p).bytes > hopeless
+}
+
+// hasDefaults reports whether the candidate needs no setting but its protocol.
+func (c Candidate) hasDefaults() bool {
+	plain := Candidate{catalog.DefaultParameters(c.Protocol), c.Judges}
+	return c.ClusterLine(0) == plain.ClusterLine(0)
+}
+
+// testDefaults returns the prediction for the best candidate's protocol with its default settings. It returns nil if
+// these miss a wish, or are only just fast enough.
+func (c *contest) testDefaults(ctx context.Context, best prediction) (*prediction, error) {
+	if best.hasDefaults() {
+		return &best, nil
+	}
+	plain := Candidate{catalog.DefaultParameters(best.Protocol), best.Judges}
+	if !c.bearsPause(plain) {
+		return nil, nil
+	}
+	misses := func(p prediction) bool { return c.fails(p) || c.tight(p) }
+	p, err := c.test(ctx, plain, 2*c.scaled(detailBudget), misses)
+	if err != nil || misses(p) || len(c.unmet(p)) > 0 {
+		return nil, err
+	}
+	p.hang, err = c.hang(ctx, plain)
+	return &p, err
 }
 
 // hopeless is the factor by which one short run must miss a wish, so that chance does not explain it.

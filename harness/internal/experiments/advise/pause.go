@@ -1,6 +1,7 @@
 package advise
 
 import (
+	"context"
 	"math"
 	"time"
 
@@ -41,6 +42,13 @@ func (q requirements) withStall(c Candidate) Candidate {
 		c.Outage, c.Stall = outage, (q.Pause + fail/2 + fail - 1).Truncate(fail)
 	}
 	return c
+}
+
+// hang simulates processes that pause for good.
+func (c *contest) hang(ctx context.Context, candidate Candidate) (*prediction, error) {
+	s := c.series(candidate, c.Loss, 4, 0)
+	s.Deaths, s.Hang = 1, true
+	return c.detail(ctx, "a process hangs", s)
 }
 
 // bearsPause reports whether the candidate's rules tolerate the user's pauses.

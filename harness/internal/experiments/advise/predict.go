@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/harness/history"
-	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/harness/internal/trial"
 )
 
@@ -24,6 +24,7 @@ type prediction struct {
 	paused  int             // false failures in the runs with these pauses
 
 	hard *prediction // the same with more loss; nil: only short simulations were made
+	hang *prediction // the same if a process hangs for good; nil: not simulated
 	rack *prediction // the same if a rack loses power; nil: not simulated
 }
 
@@ -38,20 +39,31 @@ func (q requirements) series(c Candidate, loss float64, runs int, calm time.Dura
 	t.Nodes, t.Seed = q.Nodes, q.seed
 	// Phi gets quicker as it learns, and the advice must also hold for a young cluster.
 	t.Warm = t.WarmUp() - t.Memory(q.Nodes) + t.Memory(2)
+	if catalog.StyleOf(c.Protocol) == catalog.Library {
+		t.Warm /= 2 // a simulated cluster starts joined, and its members stop gossiping after about 2 × T_fail
+	}
 	return &trial.Series{Trial: t, Runs: runs}
 }
 
 // predict simulates the series. If the work ends early, it returns the predictions of those that have finished.
-func predict(
-	ctx context.Context, screen *terminal.Screen, what string, all []*trial.Series,
-) (finished []prediction, err error) {
-	err = trial.Work(ctx, screen, what, trial.Jobs(all...))
+func (c *contest) predict(ctx context.Context, what string, all []*trial.Series) (finished []prediction, err error) {
+	err = trial.Work(ctx, c.screen, what, trial.Jobs(all...))
+	c.spent += spentOn(all...)
 	for _, s := range all {
 		if !s.Partial() {
 			finished = append(finished, summary(s))
 		}
 	}
 	return finished, err
+}
+
+// detail simulates a series that answers a further question about the best candidate.
+func (c *contest) detail(ctx context.Context, what string, s *trial.Series) (*prediction, error) {
+	all, err := c.predict(ctx, what, []*trial.Series{c.fit(s, c.scaled(detailBudget))})
+	if err != nil {
+		return nil, err
+	}
+	return &all[0], nil
 }
 
 func summary(s *trial.Series) prediction {

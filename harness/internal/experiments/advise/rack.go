@@ -3,8 +3,9 @@ package advise
 import (
 	"context"
 	"fmt"
+	"slices"
+	"time"
 
-	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/harness/internal/trial"
 )
 
@@ -12,17 +13,27 @@ import (
 func (c Conditions) rackSize() int { return (c.Nodes + c.Racks - 1) / c.Racks }
 
 // loseRack simulates that the largest rack loses power. It returns nil if the user has named no racks.
-func (q requirements) loseRack(ctx context.Context, screen *terminal.Screen, c Candidate) (*prediction, error) {
-	if q.Racks == 0 {
+func (c *contest) loseRack(ctx context.Context, candidate Candidate) (*prediction, error) {
+	if c.Racks == 0 {
 		return nil, nil
 	}
+	return c.detail(ctx, "loss of a rack", c.rackRuns(candidate))
+}
+
+func (q requirements) rackRuns(c Candidate) *trial.Series {
 	s := q.series(c, q.Loss, 3, 0)
 	s.Deaths, s.Rack, s.Power = q.rackSize(), true, true
-	all, err := predict(ctx, screen, "loss of a rack", []*trial.Series{s})
-	if err != nil {
-		return nil, err
+	return s
+}
+
+// rackReserve returns the part of the search's budget that the loss of a rack may need. Even one run is long if the
+// nodes vote, and those that are left must wait for a majority.
+func (q requirements) rackReserve() time.Duration {
+	if q.Racks == 0 || !slices.Contains(q.searched(), true) {
+		return 0
 	}
-	return &all[0], nil
+	budget := q.scaled(detailBudget)
+	return max(0, q.plannedCost(q.fit(q.rackRuns(libraryDefaults()), budget))-budget)
 }
 
 // aboutRacks says what the verdicts on a lost rack depend on, and whether a quorum would stop them.
@@ -31,18 +42,19 @@ func (q requirements) aboutRacks(c Candidate) string {
 		return ""
 	}
 	left, quorum := q.Nodes-q.rackSize(), q.Nodes/2+1
-	text := fmt.Sprintf("If a rack loses power, %d of the %d nodes are left. ", left, q.Nodes)
+	text := fmt.Sprintf("If a rack loses power, %d of the %d nodes are left.", left, q.Nodes)
 	switch {
 	case !c.alone():
-		return text + "The monitor must not be in that rack. Only nodes that vote have a Quorum.\n"
+		return text + " The monitor must not be in that rack.\n"
 	case !c.cluster().NodesVote():
-		return text + "Only nodes that vote have a Quorum, and these do not.\n"
+		return text + "\n"
 	case 2*left < q.Nodes:
-		text += fmt.Sprintf("They have no majority, so they wait for %s first. ", brief(c.MajorityWait()))
+		text += fmt.Sprintf(" They have no majority, so they wait for %s first.", brief(c.MajorityWait()))
 	}
-	text += fmt.Sprintf("A Quorum of %d, with which a smaller group of nodes declares nobody failed, would ", quorum)
+	text += " With the setting Quorum, nodes declare others failed only while at least that many can reach each " +
+		fmt.Sprintf("other. This advice does not set it. If you set it to a majority, %d, the nodes that are left ", quorum)
 	if left < quorum {
-		return text + "stop the verdicts on that rack. These settings have no Quorum.\n"
+		return text + "are too few, and never declare the rack failed.\n"
 	}
-	return text + "not stop the verdicts on that rack.\n"
+	return text + "still declare the rack failed.\n"
 }

@@ -9,38 +9,52 @@ import (
 
 	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/detector"
-	"gossiprpc/harness"
-	"gossiprpc/harness/internal/commands/settings"
 	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/harness/internal/trial"
 )
 
-// recommend returns the candidates, the best first. The rules of the protocols say which candidates are worth a try.
-// Short simulations show how long their intervals may be, and longer ones test those that may win.
+// advice is the result of the search.
+type advice struct {
+	// all has the candidates, the best first.
+	all []prediction
+	// defaults is the best candidate's protocol with its default settings, or nil if these miss a wish.
+	defaults *prediction
+	// cutShort is set if the budget did not suffice for all candidates that might have won.
+	cutShort bool
+}
+
+// recommend searches for the best candidate. The rules of the protocols say which candidates are worth a try. Short
+// simulations show how long their intervals may be, and longer ones test those that may win.
 //
 // With an error it returns the candidates that have finished their long or their short simulations.
-func (q requirements) recommend(ctx context.Context, screen *terminal.Screen) (_ []prediction, err error) {
-	c := &contest{requirements: q, screen: screen}
+func (q requirements) recommend(ctx context.Context, screen *terminal.Screen) (a advice, err error) {
+	c := &contest{requirements: q, screen: screen, spent: q.rackReserve()}
 	for _, alone := range slices.Backward(q.searched()) { // nodes without a monitor send less, so they often win
-		if err == nil {
+		if err == nil && c.mayGoOn() {
 			err = c.enterScouts(ctx, alone)
 		}
 	}
-	if _, fulfilled := c.leader(); err == nil && !fulfilled {
+	if _, fulfilled := c.leader(); err == nil && !fulfilled && c.mayGoOn() {
 		err = c.enterDefaults(ctx)
 	}
 	if err == nil {
-		c.tested[0].rack, err = q.loseRack(ctx, screen, c.tested[0].Candidate)
+		c.tested[0].hang, err = c.hang(ctx, c.tested[0].Candidate)
 	}
-	return append(c.tested, c.dropped...), err
+	if err == nil {
+		c.tested[0].rack, err = c.loseRack(ctx, c.tested[0].Candidate)
+	}
+	if best, _ := c.leader(); err == nil && len(q.unmet(best)) == 0 {
+		a.defaults, err = c.testDefaults(ctx, best)
+	}
+	a.all, a.cutShort = append(c.tested, c.dropped...), c.cutShort
+	return a, err
 }
 
 // scouts returns short runs of the candidates that should be the best by the rules.
 func (q requirements) scouts(alone bool) (series []*trial.Series) {
 	candidates := kinds(q.Nodes, alone)[:4]
 	if alone { // fewer, because they take longer to simulate
-		library, _ := catalog.ByName(settings.Library)
-		candidates = []Candidate{candidates[0], {catalog.DefaultParameters(library), harness.NodesAlone}}
+		candidates = []Candidate{candidates[0], libraryDefaults()}
 	}
 	for _, c := range candidates {
 		for _, rounds := range c.rounds() {

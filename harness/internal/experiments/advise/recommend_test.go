@@ -11,7 +11,6 @@ import (
 	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/commands/settings"
-	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/harness/internal/trial"
 	"gossiprpc/internal/needs"
 )
@@ -77,7 +76,7 @@ func TestIntervals(t *testing.T) {
 // TestPredict checks that each death is found, and that a monitor costs bytes.
 func TestPredict(t *testing.T) {
 	q := requirements{Nodes: 16, Loss: 0.05, Delay: time.Millisecond, seed: 3}
-	all, err := predict(t.Context(), terminal.On(io.Discard), "", []*trial.Series{
+	all, err := newContest().predict(t.Context(), "", []*trial.Series{
 		q.series(kinds(16, false)[0], q.Loss, 1, time.Minute), q.series(kinds(16, true)[0], q.Loss, 1, time.Minute),
 	})
 	if err != nil {
