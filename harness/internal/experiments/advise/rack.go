@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/harness/internal/trial"
 )
 
@@ -54,7 +55,17 @@ func (q requirements) aboutRacks(c Candidate) string {
 	text += " With the setting Quorum, nodes declare others failed only while at least that many can reach each " +
 		fmt.Sprintf("other. This advice does not set it. If you set it to a majority, %d, the nodes that are left ", quorum)
 	if left < quorum {
-		return text + "are too few, and never declare the rack failed.\n"
+		return text + "are too few, and never declare the rack failed.\n" + c.aboutOutage()
 	}
-	return text + "still declare the rack failed.\n"
+	return text + "still declare the rack failed.\n" + c.aboutOutage()
+}
+
+// aboutOutage says which Outage the library would need with a quorum, if the candidate's is shorter.
+func (c Candidate) aboutOutage() string {
+	want := catalog.OrderlyOutage(c.Timing)
+	if outage, _ := c.Timeouts(); catalog.StyleOf(c.Protocol) != catalog.Library || outage >= want {
+		return ""
+	}
+	return fmt.Sprintf("With a Quorum, also raise Outage to %s, which delays the verdicts after a power loss. "+
+		"Otherwise both sides of a network partition may be ready at once.\n", brief(want))
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -139,6 +140,24 @@ func TestWhetherAQuorumStopsTheVerdictsOnARack(t *testing.T) {
 		text := requirements{Conditions: c}.aboutRacks(candidateNamed(t, "library"))
 		if !strings.Contains(text, start) || !strings.Contains(text, end) {
 			t.Errorf("%+v: %s, want %s", c, text, want)
+		}
+	}
+}
+
+// TestWhatAdviseSaysOfAQuorumHolds runs the library with the Quorum and the Outage that the answer names.
+func TestWhatAdviseSaysOfAQuorumHolds(t *testing.T) {
+	named := regexp.MustCompile(`(?s)majority, (\d+), the nodes that are left (still)?.*raise Outage to (\S+),`)
+	for _, c := range []Conditions{{Nodes: 4, Racks: 2}, {Nodes: 5, Racks: 3}} {
+		text := requirements{Conditions: c}.aboutRacks(libraryDefaults())
+		found := named.FindStringSubmatch(text)
+		if found == nil {
+			t.Fatalf("no Quorum and Outage in %s", text)
+		}
+		o := runScript(t, fmt.Sprintf("cluster %d library quorum=%s outage=%s\nawait settled\nunplug node1 node2\n"+
+			"await dead node1 node2 within 3m\n", c.Nodes, found[1], found[3]))
+		if timedOut := strings.Contains(fmt.Sprint(o.Reasons), "timed out"); timedOut != (found[2] == "") ||
+			timedOut == (o.Verdict == harness.Pass) {
+			t.Errorf("%s %q, but advise says: %s", o.Verdict, o.Reasons, text)
 		}
 	}
 }
