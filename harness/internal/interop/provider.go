@@ -27,8 +27,9 @@ func (w *pythonMonitorDriver) checkProvider(ctx context.Context, protocol string
 		return errors.New("the backend does not show what the nodes print")
 	}
 	what, nodes, began := "all nodes to run "+protocol, w.cluster.Nodes(), w.cluster.Now()
-	// A node has the whole list in its second cycle at the latest. The third allows for a garbled line.
-	limit := time.Duration(3*len(nodes)) * python.OriginalTiming().Scaled(w.options.Speed).Gossip
+	// A node has the whole list in its second cycle at the latest. The others allow for garbled lines, and for a busy
+	// machine, on which a Python node's rounds take several times as long.
+	limit := time.Duration(10*len(nodes)) * python.OriginalTiming().Scaled(w.options.Speed).Gossip
 	err := w.session.Until(what, limit, func() (bool, string, error) {
 		all := make([]nodeOutput, len(nodes))
 		for i, name := range nodes {

@@ -155,8 +155,8 @@ func TestWhatAdviseSaysOfAQuorumHolds(t *testing.T) {
 		}
 		o := runScript(t, fmt.Sprintf("cluster %d library quorum=%s outage=%s\nawait settled\nunplug node1 node2\n"+
 			"await dead node1 node2 within 3m\n", c.Nodes, found[1], found[3]))
-		if timedOut := strings.Contains(fmt.Sprint(o.Reasons), "timed out"); timedOut != (found[2] == "") ||
-			timedOut == (o.Verdict == harness.Pass) {
+		forbidden := strings.Contains(fmt.Sprint(o.Reasons), "forbids the verdict")
+		if forbidden != (found[2] == "") || forbidden == (o.Verdict == harness.Pass) {
 			t.Errorf("%s %q, but advise says: %s", o.Verdict, o.Reasons, text)
 		}
 	}
