@@ -63,8 +63,8 @@ func Answer(ctx context.Context, out io.Writer, v settings.Values) error {
 		strings.Join(unmet, ", and "), q.compromise(best)))
 }
 
-// aboutDefaults says that the recommended protocol needs no tuning, and what tuning gains. It returns "" if the defaults
-// miss a wish.
+// aboutDefaults says that the recommended protocol needs no tuning, and what tuning gains. It returns "" if the
+// defaults miss a wish.
 func (a advice) aboutDefaults() string {
 	best, p := a.all[0], a.defaults
 	if p == nil {

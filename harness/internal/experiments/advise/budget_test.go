@@ -8,7 +8,7 @@ import (
 	"gossiprpc/internal/needs"
 )
 
-// TestLongRunsKeepTheirBudget checks both bounds: a plan must not cost more than its budget, nor leave most of it unused.
+// TestLongRunsKeepTheirBudget checks both bounds: a plan must not exceed its budget, nor leave most of it unused.
 func TestLongRunsKeepTheirBudget(t *testing.T) {
 	const budget = searchBudget / 2
 	for _, name := range []string{"library", "brr+agree", "random", "swim"} {
