@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -131,14 +132,32 @@ func TestAnAnswerForTheLibraryEndsWithItsConfig(t *testing.T) {
 
 func TestWhetherAQuorumStopsTheVerdictsOnARack(t *testing.T) {
 	for c, want := range map[Conditions]string{
-		{Nodes: 30, Racks: 2}: "15 of the 30 nodes are left. A Quorum of 16, .* would stop",
-		{Nodes: 31, Racks: 2}: "wait for 1m first. A Quorum of 16, .* would stop",
-		{Nodes: 30, Racks: 3}: "20 of the 30 nodes are left. A Quorum of 16, .* would not stop",
+		{Nodes: 30, Racks: 2}: "15 of the 30 nodes are left. With .*majority, 16, the nodes that are left are too few",
+		{Nodes: 31, Racks: 2}: "wait for 1m first. With .*majority, 16, the nodes that are left are too few",
+		{Nodes: 30, Racks: 3}: "20 of the 30 nodes are left. With .*majority, 16, the nodes that are left still declare",
 	} {
 		start, end, _ := strings.Cut(want, ".*")
 		text := requirements{Conditions: c}.aboutRacks(candidateNamed(t, "library"))
 		if !strings.Contains(text, start) || !strings.Contains(text, end) {
 			t.Errorf("%+v: %s, want %s", c, text, want)
+		}
+	}
+}
+
+// TestWhatAdviseSaysOfAQuorumHolds runs the library with the Quorum and the Outage that the answer names.
+func TestWhatAdviseSaysOfAQuorumHolds(t *testing.T) {
+	named := regexp.MustCompile(`(?s)majority, (\d+), the nodes that are left (still)?.*raise Outage to (\S+),`)
+	for _, c := range []Conditions{{Nodes: 4, Racks: 2}, {Nodes: 5, Racks: 3}} {
+		text := requirements{Conditions: c}.aboutRacks(libraryDefaults())
+		found := named.FindStringSubmatch(text)
+		if found == nil {
+			t.Fatalf("no Quorum and Outage in %s", text)
+		}
+		o := runScript(t, fmt.Sprintf("cluster %d library quorum=%s outage=%s\nawait settled\nunplug node1 node2\n"+
+			"await dead node1 node2 within 3m\n", c.Nodes, found[1], found[3]))
+		forbidden := strings.Contains(fmt.Sprint(o.Reasons), "forbids the verdict")
+		if forbidden != (found[2] == "") || forbidden == (o.Verdict == harness.Pass) {
+			t.Errorf("%s %q, but advise says: %s", o.Verdict, o.Reasons, text)
 		}
 	}
 }
