@@ -183,7 +183,7 @@ func (s *State) Deadline() (time.Time, bool) { return s.due, !s.due.IsZero() }
 // deadline computes the result of Deadline. It returns the zero time if there is none.
 func (s *State) deadline() (due time.Time) {
 	for _, m := range s.unsettled {
-		if !m.silent() || m.ended() {
+		if !m.silent() || m.silence.untried() || m.ended() {
 			continue
 		}
 		since := m.silence.since

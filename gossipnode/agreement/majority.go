@@ -77,21 +77,22 @@ type absence struct {
 }
 
 // absence returns the present absence of a silent member. It includes the last one if a new process has ended that, and
-// has fallen silent at once. The process may have lived for T_fail, and the node and its peers may have needed twice as
-// long to notice its end.
+// has fallen silent at once. The process may have lived for up to T_fail, and the node and its peers may have needed
+// twice as long to notice its end.
 func (s *State) absence(m *member) absence {
 	a, last, brief := absence{period: period{m.silence.absentSince(), s.now}}, m.lastAbsence, 3*s.config.Fail
-	if last.ended.Sub(m.startedAt) < brief && a.began.Sub(last.ended) < brief {
+	if last.ended.Sub(m.startedAt) < brief && a.began.Sub(last.ended) < brief &&
+		m.aliveAt.Sub(last.ended) < s.config.Fail {
 		a.began, a.looping = last.began, last.looping || m.silence.accusing
 	}
 	return a
 }
 
 // absentSince returns the time from which the wait for a silent member runs. Short lives do not count, or a member in a
-// crash loop would count for ever, and never vote. The first short life does, unless it ends in a crash for certain,
-// because a partition may follow a restart by chance.
+// crash loop would count for ever, and never vote. The first short life does, because a partition may follow a
+// restart by chance.
 func (s *State) absentSince(m *member) time.Time {
-	if m.lastAbsence.looping || m.silence.cause == Refused {
+	if m.lastAbsence.looping {
 		return s.absence(m).began
 	}
 	return m.silence.absentSince()

@@ -262,10 +262,13 @@ func (s *State) readRow(m *member, e gossip.DigestEntry, row gossip.Row, columns
 
 // alive records that the member was up at the given time.
 func (s *State) alive(m *member, at time.Time) {
-	m.aliveAt = latest(m.aliveAt, at)
-	if !m.silent() || !m.aliveAt.After(m.silence.since) {
-		return
+	if m.silent() && latest(m.aliveAt, at).After(m.silence.since) {
+		s.endSilence(m)
 	}
+	m.aliveAt = latest(m.aliveAt, at)
+}
+
+func (s *State) endSilence(m *member) {
 	if m.silence.accusing {
 		m.rowAt = time.Time{} // its row dates from before its silence, so it must not count as a vote
 	}

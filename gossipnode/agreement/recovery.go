@@ -46,7 +46,7 @@ func (s *State) noteFailure(m *member) {
 	if !s.counts(m) {
 		m.failure.absence = s.absence(m)
 	}
-	m.silence = unansweredPeriod{since: s.now, accusing: true}
+	m.silence = unansweredPeriod{since: s.now, triedAt: s.now, accusing: true}
 }
 
 // Mute reports whether a member was declared failed because calls got no response at all, and has given no sign of life

@@ -40,6 +40,8 @@ type unansweredPeriod struct {
 	// since and lastCall are the start times of the first and the latest unanswered call.
 	since    time.Time
 	lastCall time.Time
+	// triedAt is the start of the first call that the node's machine could make. It is usually the same as since.
+	triedAt time.Time
 	// listed is the latest period in which the member kept calling the node, or callers kept listing it as alive. presentAt
 	// is the end of the latest one that has counted: see [State.listed].
 	listed    period
@@ -56,7 +58,7 @@ type unansweredPeriod struct {
 func (t *unansweredPeriod) absentSince() time.Time { return latest(t.since, t.presentAt) }
 
 // untried reports whether the member is silent only because the node's machine could not make its calls.
-func (t *unansweredPeriod) untried() bool { return !t.since.IsZero() && t.lastCall.IsZero() }
+func (t *unansweredPeriod) untried() bool { return !t.since.IsZero() && t.triedAt.IsZero() }
 
 func (m *member) silent() bool { return !m.silence.since.IsZero() }
 
@@ -89,10 +91,8 @@ func (s *State) unanswered(in Unanswered) {
 		t.since = cmp.Or(t.since, in.Called)
 		return
 	}
-	t.accusing = t.accusing || m.silent() && !t.untried() && in.Called.After(t.since) || m.accused() || m.hangs(in)
-	if !m.silent() {
-		t.since = in.Called
-	}
+	t.accusing = t.accusing || !t.triedAt.IsZero() && in.Called.After(t.triedAt) || m.accused() || m.hangs(in)
+	t.since, t.triedAt = cmp.Or(t.since, in.Called), cmp.Or(t.triedAt, in.Called)
 	if in.Cause != Unexplained || t.cause == Refused && in.Called.After(t.lastCall) {
 		t.cause = in.Cause
 	}
@@ -199,6 +199,9 @@ func (s *State) witnessed(m *member) bool {
 	return s.stand().counted <= 2
 }
 
+// Accepts reports whether the machine of the member a has accepted a TCP probe since the member's last sign of life.
+func (s *State) Accepts(a gossip.Address) bool { return s.members[a] != nil && s.members[a].accepts() }
+
 // accepts reports whether the member's machine has accepted a TCP probe since the member's last sign of life.
 func (m *member) accepts() bool { return m.acceptedAt.After(m.aliveAt) }
 
@@ -227,7 +230,7 @@ func (s *State) wait(m *member) time.Duration {
 //   - The wait starts at most T_fail before half of the members agreed. The node's earlier calls may have failed
 //     because of its own network.
 func (s *State) waitEnds(m *member) time.Time {
-	since, wait := m.silence.since, s.wait(m)
+	since, wait := cmp.Or(m.silence.triedAt, s.now), s.wait(m)
 	if first := m.firstAccusedAt; first.After(m.aliveAt) && first.Before(since) {
 		if wait < s.config.Stall {
 			since = latest(first, since.Add(-s.config.Fail/2))

@@ -95,3 +95,28 @@ func failingWhile(short *atomic.Bool, lack error, dial dialFunc) dialFunc {
 		return dial(ctx, network, to)
 	}
 }
+
+// The time without descriptors is no part of the wait, which would otherwise be over at the first real call.
+func TestTheWaitBeginsAfterALackOfDescriptors(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := membertest.NewNetwork()
+		var short atomic.Bool
+		first := n.Config(numbered(0))
+		first.Logger = slog.New(logs)
+		peer := join(t, first)
+		c := n.Config(numbered(1), peer.Name())
+		c.Logger, c.Dial = slog.New(logs), failingWhile(&short, syscall.EMFILE, c.Dial)
+		cluster := join(t, c)
+		pass(5 * fail)
+		short.Store(true)
+		n.CutOneWay(c.Name, peer.Name()) // ends the open connection
+		pass(10 * fail)
+		short.Store(false)
+		if pass(fail); len(cluster.Current()) != 2 {
+			t.Errorf("%v after the lack of descriptors: %v", fail, cluster.Members())
+		}
+		if pass(bound(2)); len(cluster.Current()) != 1 {
+			t.Errorf("no verdict about a peer that cannot be called: %v", cluster.Members())
+		}
+	})
+}

@@ -157,6 +157,9 @@ func (n *Voter) late(c call) bool {
 // asUnanswered converts a failed or late call to an input for the agreement.
 func (n *Voter) asUnanswered(c call, o callOutcome) agreement.Unanswered {
 	in := agreement.Unanswered{Node: c.To, Called: n.instant(c.At), Routine: n.routine(c)}
+	if o == failed && n.short() && !n.state.Accepts(c.To) {
+		o = exhausted
+	}
 	switch o {
 	case refused:
 		in.Cause = agreement.Refused
@@ -168,20 +171,15 @@ func (n *Voter) asUnanswered(c call, o callOutcome) agreement.Unanswered {
 	return in
 }
 
-// noteShortage handles a call or a TCP probe for which the node's machine had no file descriptor or port. The next late
-// calls are probably waiting for one too.
+// noteShortage handles a call or a TCP probe for which the node's machine had no file descriptor or port.
 func (n *Voter) noteShortage(c call) {
 	n.shortUntil = n.clock + n.stall + n.timing.Fail
 	n.decide(n.asUnanswered(c, exhausted))
 }
 
-// asLate converts a pending call that is late to an input for the agreement.
-func (n *Voter) asLate(c call) agreement.Unanswered {
-	if n.clock < n.shortUntil {
-		return n.asUnanswered(c, exhausted)
-	}
-	return n.asUnanswered(c, failed)
-}
+// short reports whether the node's machine has lacked a descriptor of late. A call without an answer may then have waited
+// for one too, unless a TCP probe has reached its target.
+func (n *Voter) short() bool { return n.clock < n.shortUntil }
 
 // waitsFor reports whether a call to a peer has been pending for at least the given time. Further calls would then
 // only fill the listen backlog of a stalled process. Younger calls do not count, because one to a distant peer may

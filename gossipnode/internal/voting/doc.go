@@ -34,7 +34,7 @@
 //   - failed: after a wait of more than T_fail, the votes must be recent.
 //   - reachesQuorum: a quorum must have given signs of life since the silence began.
 //   - called: a member is not absent while it calls, or while a caller lists it as alive.
-//   - absentSince: a new process that crashes at once does not end the absence of its name.
+//   - absentSince: new processes that keep falling silent at once do not end the absence of their name.
 //   - recovered: a process that was declared failed must keep answering for a while before it returns.
 //
 // No limit on calls delays a verdict, unless answers are slow: see Voter.probeSilent and Quiet.continueWalk.

@@ -55,7 +55,9 @@ func (n *Voter) knockEnded(c call, o callOutcome) {
 	case answered:
 		n.decide(agreement.Accepted{Node: c.To, Called: n.instant(c.At)})
 	case refused, unreachable:
-		n.decide(agreement.Unanswered{Node: c.To, Called: n.instant(c.knockFor)})
+		if !n.short() {
+			n.decide(agreement.Unanswered{Node: c.To, Called: n.instant(c.knockFor)})
+		}
 		n.decide(n.asUnanswered(c, o))
 	case exhausted:
 		n.noteShortage(c)
@@ -76,7 +78,8 @@ func (n *Voter) pursueSilent() {
 }
 
 // probeSilent calls the silent members whose verdicts need a call, and up to maxProbes of the others. While answers are
-// slow, that limit applies to all of them. It continues after the one that it called last, so that all get their turn.
+// slow or descriptors are short, that limit applies to all of them. It continues after the one that it called last, so
+// that all get their turn.
 func (n *Voter) probeSilent(silent []gossip.Address) {
 	calling := n.targets(n.onTime)
 	due := slices.DeleteFunc(slices.Clone(silent), func(a gossip.Address) bool { return calling[a] })
@@ -87,7 +90,7 @@ func (n *Voter) probeSilent(silent []gossip.Address) {
 	for i, a := range slices.Concat(due[next:], due[:next]) {
 		if i < maxProbes {
 			n.lastProbed = a
-		} else if n.overloaded() || !n.state.NeedsCall(a) {
+		} else if n.overloaded() || n.short() || !n.state.NeedsCall(a) {
 			continue
 		}
 		n.Count()

@@ -104,7 +104,7 @@ func (n *Voter) expireCalls() {
 	for _, c := range n.sortedCalls(func(c call) bool { return n.clock >= n.expiresAt(c) }) {
 		c.expired = true
 		if n.track(c.id, c.purpose); !n.backlogged() {
-			n.decide(n.asLate(c))
+			n.decide(n.asUnanswered(c, failed))
 		}
 	}
 }

@@ -173,7 +173,7 @@ func (n *Voter) noteBeat() {
 	var knocks []call
 	for _, c := range n.sortedCalls(func(c call) bool { return c.knockFor == 0 }) {
 		if n.late(c) && !n.backlogged() {
-			n.decide(n.asLate(c))
+			n.decide(n.asUnanswered(c, failed))
 		}
 		if n.clock-c.At >= n.answerWindow(c.To) && n.state.WantsKnock(n.asUnanswered(c, failed)) {
 			knocks = append(knocks, c)

@@ -36,12 +36,12 @@ func main() {
 	flag.Parse()
 	config.Seeds = strings.Split(*seeds, ",")
 
-	listener, err := net.Listen("tcp", *address)
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	defer stop()
+	listener, err := new(net.ListenConfig).Listen(ctx, "tcp", *address)
 	if err != nil {
 		log.Fatal(err)
 	}
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	defer stop()
 	cluster, err := member.Join(ctx, config)
 	if err != nil {
 		log.Fatal(err)

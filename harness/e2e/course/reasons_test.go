@@ -108,14 +108,14 @@ var reasons = []reason{
 		{"with the check", settledDeath("16 scrr fail=30s"), firstSuspicion, each, 5.5, 9.5},
 		{"without it", settledDeath("16 rr fail=30s"), firstSuspicion, each, 27, 30},
 	}},
-	{"11-choose", "Only that node's own call ends a suspicion. So `scrr` seems faster with more nodes", []experiment{
+	{"11-choose", "Only a call from the suspect itself ends a suspicion. So `scrr` seems faster with more nodes", []experiment{
 		{"8 nodes", settledDeath("8 scrr"), verdictTime, mean, 13, 17},
 		{"8 nodes: few suspect it before", settledDeath("8 scrr"), observersWrong, each, 15, 30},
 		{"24 nodes", settledDeath("24 scrr"), verdictTime, mean, 9, 12},
 		{"24 nodes: most suspect it before", settledDeath("24 scrr"), observersWrong, each, 75, 90},
 		{"24 nodes, and any news ends a suspicion", settledDeath("24 rr"), verdictTime, mean, 25, 35},
 	}},
-	{"11-choose", "With the longer T_fail they do not, and more nodes make it slower", []experiment{
+	{"11-choose", "The longer T_fail prevents that up to about 32 nodes, and more nodes then make it slower", []experiment{
 		{"8 nodes, longer T_fail", settledDeath("8 scrr fail=30s"), verdictTime, mean, 29, 31},
 		{"16 nodes, longer T_fail", settledDeath("16 scrr fail=30s"), verdictTime, mean, 36, 45},
 	}},

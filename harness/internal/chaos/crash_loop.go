@@ -15,26 +15,22 @@ const loopsHideNothing = "a crash loop hides no death"
 // never lets the cluster settle, so no converge can check it.
 type crashLoop struct {
 	began time.Duration
-	// silent is set once a process of the loop has lost power. The first such life may restart the wait.
-	silent bool
 	// started holds when each node's process last started.
 	started map[string]time.Duration
 }
 
 // checkLoop is called before an action. If that continues a crash loop, the nodes that were dead at its beginning must
-// have their verdicts after the wait for a majority, and the usual time.
+// have their verdicts after the wait for a majority, and the usual time. The wait counts twice, because the first short life
+// that a judge notices restarts it until the next one.
 func (t *groundTruth) checkLoop(a timeline.Action) {
 	l, now := &t.loop, t.world.Elapsed()
 	lasted := func(n string) bool { return now-l.started[n] >= t.parameters.Timing.Fail }
 	restarts := a.Verb == timeline.Restart && !slices.ContainsFunc(a.Processes, t.world.Running)
 	dies := (a.Verb == timeline.Kill || a.Verb == timeline.Unplug) && !slices.ContainsFunc(a.Processes, lasted)
-	if l.silent = l.silent || a.Verb == timeline.Unplug; !restarts && !dies || !t.whole() || t.peersLossy() {
-		l.began, l.silent = now, false
+	if !restarts && !dies || !t.whole() || t.peersLossy() {
+		l.began = now
 	}
-	limit := t.majorityWait() + 2*t.parameters.AgreementBound(len(t.nodes))
-	if l.silent {
-		limit += t.majorityWait()
-	}
+	limit := 2 * (t.majorityWait() + t.parameters.AgreementBound(len(t.nodes)))
 	if now-l.began < limit || !t.world.Config().Alone() || !t.agrees() || t.parameters.Quorum > 0 {
 		return
 	}

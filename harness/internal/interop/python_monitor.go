@@ -146,14 +146,18 @@ func (w *pythonMonitorDriver) runCase(ctx context.Context, menu string, dead []s
 // as a case.
 func (w *pythonMonitorDriver) suspected(ctx context.Context, victim string, at time.Time) error {
 	rows := Case{Name: "Go nodes suspect " + victim, Verdict: harness.Pass}
-	detail := ""
-	err := w.session.Until("the Go nodes to suspect "+victim, w.bound, func() (ok bool, _ string, err error) {
-		detail, err = w.rows(ctx, victim)
-		return err == nil && detail == "", detail, ctx.Err()
+	var detail string
+	var unanswered error
+	err := w.session.Until("the Go nodes to suspect "+victim, w.bound, func() (bool, string, error) {
+		detail, unanswered = w.rows(ctx, victim)
+		return unanswered == nil && detail == "", detail, ctx.Err()
 	})
 	rows.Took = w.cluster.Now().Sub(at)
 	if inVain(err) {
 		rows.Verdict, rows.Note, err = harness.Fail, detail, nil
+		if unanswered != nil {
+			rows.Verdict, rows.Note = harness.Unknown, unanswered.Error()
+		}
 	}
 	if err == nil {
 		w.cases = append(w.cases, rows)

@@ -185,11 +185,7 @@ func (w episodeWriter) episode(f Fault) {
 func (w episodeWriter) crashLoop(f Fault) {
 	w.end(w.d.Silent, f.Who...)
 	pause, looping := w.d.Timing.Fail+8*f.At, f.Who[:f.Number]
-	left := 32*w.d.Timing.Fail + 2*w.d.parameters().AgreementBound(len(w.nodes))
-	if w.d.Silent {
-		left += 30 * w.d.Timing.Fail
-	}
-	for ; left > 0; left -= pause + f.Span {
+	for left := 62*w.d.Timing.Fail + 2*w.d.parameters().AgreementBound(len(w.nodes)); left > 0; left -= pause + f.Span {
 		w.sleep(pause)
 		w.say("restart %s", strings.Join(looping, " "))
 		w.sleep(f.Span)

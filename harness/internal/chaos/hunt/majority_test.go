@@ -317,16 +317,16 @@ func TestAnOverloadedVoterIsNotDeclaredFailed(t *testing.T) {
 	}
 }
 
-// Three of the five dead nodes keep restarting, and die again before they have voted. The first life that ends in a power
-// loss looks like a restart before a partition, so it may delay the verdicts until the next one.
+// Three of the five dead nodes keep restarting, and die again before they have voted. The first life looks like a restart
+// before a partition, so it may delay the verdicts until the next one.
 func TestACrashLoopHidesNoDeath(t *testing.T) {
 	needs.Seconds(t)
-	for death, fails := range map[string]time.Duration{"kill": 36, "unplug": 48} {
+	for _, death := range []string{"kill", "unplug"} {
 		for _, tenths := range []time.Duration{1, 4, 7, 9, 12} {
 			for _, pause := range []int{2, 10} {
 				withVoters(t, 7, 0, func(c votingCluster) {
 					c.do(death + " node3..node7")
-					for end := c.player.World().Elapsed() + fails*c.timing.Fail; c.player.World().Elapsed() < end; {
+					for end := c.player.World().Elapsed() + time.Duration(36+pause)*c.timing.Fail; c.player.World().Elapsed() < end; {
 						c.do(fmt.Sprintf("wait %d; restart node3..node5; sleep %v; %s node3..node5", pause, tenths*c.timing.Fail/10, death))
 					}
 					for _, judge := range nodes(1, 2) {
@@ -344,7 +344,9 @@ func TestACrashLoopHidesNoDeath(t *testing.T) {
 // One restart is no crash loop, so the wait for the new processes begins anew.
 func TestAPartitionJustAfterARestartHasItsWholeWait(t *testing.T) {
 	for _, down := range []string{"wait 10", "wait 27", "wait 45"} {
-		for _, fault := range []string{"partition node1", "pause node2 node3"} {
+		for _, fault := range []string{
+			"partition node1", "pause node2 node3", "calls node1 others refuse; calls others node1 refuse",
+		} {
 			withVoters(t, 3, 0, func(c votingCluster) {
 				c.do("kill node2 node3; " + down + "; restart node2 node3; wait 1")
 				clear(c.declared)

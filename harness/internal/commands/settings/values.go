@@ -125,7 +125,7 @@ type allFields struct {
 	Fail      time.Duration `unset:"${fail}" range:"10ms to 24h" want:"a duration"`
 
 	Stall  time.Duration `unset:"3 times T_fail for library, else T_fail" range:"10ms to 24h" want:"a duration"`
-	Outage time.Duration `unset:"STALL if set, else T_fail; for library 1.25 times that, or 3 times with QUORUM" range:"10ms to 24h" want:"a duration"`
+	Outage time.Duration `unset:"STALL if set, else T_fail; for library 1.25 times T_fail, or 3 times with QUORUM" range:"10ms to 24h" want:"a duration"`
 	Quorum int           `unset:"none" range:"0 to 1024" want:"a number of nodes"`
 
 	Seeds   string `default:"1-10000" want:"FROM-TO, two whole numbers, 1 or more"`

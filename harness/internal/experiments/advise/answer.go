@@ -77,7 +77,7 @@ func (a advice) aboutDefaults() string {
 	text += fmt.Sprintf(" With them, detection took up to %s, and %s for a hung process. A node sent %s bytes a "+
 		"second.", seconds(p.slowest()), p.hang.slowestHang(), number(p.bytes))
 	if best.bytes < p.bytes {
-		text += " The settings below cause less traffic."
+		text += " Take the settings below only if you want less traffic."
 	}
 	return text + "\n\n"
 }

@@ -42,7 +42,7 @@ func roundCost(t trial.Trial) time.Duration {
 
 // cost returns about how much processor time a run takes that goes on for some time after its warm-up.
 func cost(t trial.Trial, length time.Duration) time.Duration {
-	return time.Duration((t.WarmUp()+length)/t.Timing.Gossip) * roundCost(t)
+	return (t.WarmUp() + length) / t.Timing.Gossip * roundCost(t)
 }
 
 // plannedCost returns the cost of a series that has not run yet.
