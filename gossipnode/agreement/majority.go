@@ -81,8 +81,9 @@ type absence struct {
 // twice as long to notice its end.
 func (s *State) absence(m *member) absence {
 	a, last, brief := absence{period: period{m.silence.absentSince(), s.now}}, m.lastAbsence, 3*s.config.Fail
-	if last.ended.Sub(m.startedAt) < brief && a.began.Sub(last.ended) < brief &&
-		m.aliveAt.Sub(last.ended) < s.config.Fail {
+	// An anonymous answer that no heartbeat has followed may be that of a new process too.
+	isNew := last.ended.Sub(m.startedAt) < brief || !s.config.Identified && last.ended.Sub(m.beatAt) > s.config.Fail
+	if isNew && a.began.Sub(last.ended) < brief && m.aliveAt.Sub(last.ended) < s.config.Fail {
 		a.began, a.looping = last.began, last.looping || m.silence.accusing
 	}
 	return a

@@ -68,7 +68,7 @@ func newVoter(core protocol.Core, c catalog.Config, now time.Time, quiet *Quiet)
 		stall: max(c.Stall, c.Timing.Fail), departed: map[gossip.Address]departure{},
 		state: agreement.New(agreement.Config{
 			Self: c.Self, Heartbeat: c.Timing.Heartbeat, Fail: c.Timing.Fail, Stall: c.Stall, Outage: c.Outage,
-			Recover: c.Recover, Second: quiet != nil, Witness: quiet != nil, Quorum: c.Quorum,
+			Recover: c.Recover, Second: quiet != nil, Witness: quiet != nil, Identified: quiet != nil, Quorum: c.Quorum,
 		}),
 	}
 	n.gossiper = protocol.NewGossiper(core, c.Config, n)
