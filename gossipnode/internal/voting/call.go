@@ -28,6 +28,9 @@ type purpose struct {
 	expectsSilence bool
 	// expired is set once the call has counted as failed, although it may still get its answer. See expireCalls.
 	expired bool
+	// unreached is set if a TCP probe got no connection while the call was pending. A late answer is then due to the
+	// network, not to a busy peer.
+	unreached bool
 	// isSearch is set if the target may well not answer, such as a seed, a stranger or a member that failed long ago.
 	isSearch bool
 	// callsBack is set if the call only checks that a message's sender can be called. See callback.go.

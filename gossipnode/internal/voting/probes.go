@@ -12,6 +12,8 @@ const (
 	// maxProbes limits how many silent members a node calls again at each heartbeat. On an overloaded machine many are
 	// silent, and calls to all of them would keep it overloaded.
 	maxProbes = 3
+	// maxKnocks limits the TCP probes that are pending at once while answers are slow.
+	maxKnocks = 8
 	// extraTargets is how many extra peers a node gossips with at each heartbeat while it suspects a member.
 	extraTargets = 3
 )
@@ -26,14 +28,14 @@ type Knock struct {
 }
 
 // knock sends a TCP probe to the target of each of these late calls, unless one is pending and not overdue. The probes
-// need no limit: a dead machine gets none of them, and one that runs gets only one.
+// usually need no limit: a dead machine gets none of them, and one that runs gets only one.
 func (n *Voter) knock(late []call) {
 	if len(late) == 0 {
 		return
 	}
 	knocking := n.targets(func(c call) bool { return c.knockFor > 0 && n.clock-c.At <= n.answerWindow(c.To) })
 	for _, c := range late {
-		if !knocking[c.To] {
+		if !knocking[c.To] && (len(knocking) < maxKnocks || !n.overloaded()) {
 			knocking[c.To] = true
 			n.knockAt(c.To, c.At, n.knockTimeout(c))
 		}
@@ -55,6 +57,12 @@ func (n *Voter) knockEnded(c call, o callOutcome) {
 	case answered:
 		n.decide(agreement.Accepted{Node: c.To, Called: n.instant(c.At)})
 	case refused, unreachable:
+		for id, late := range n.calls {
+			if late.To == c.To {
+				late.unreached = true
+				n.track(id, late.purpose)
+			}
+		}
 		if !n.short() {
 			n.decide(agreement.Unanswered{Node: c.To, Called: n.instant(c.knockFor)})
 		}
@@ -94,7 +102,7 @@ func (n *Voter) probeSilent(silent []gossip.Address) {
 			continue
 		}
 		n.Count()
-		n.trackProbe(n.sendOwnEntry(a), a, purpose{alwaysCounts: true, expectsSilence: n.state.Missing(a)})
+		n.trackProbe(n.sendOwnEntry(a), a, purpose{alwaysCounts: true, expectsSilence: n.state.Missing(a) && !n.overloaded()})
 	}
 }
 

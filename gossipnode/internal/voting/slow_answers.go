@@ -31,6 +31,9 @@ func (n *Voter) noteAnswerTime(c call) {
 		return // an entry for an unknown address would never be removed
 	}
 	last, known := n.quickest[c.To]
+	if known && !c.unreached && n.clock-c.At > n.answerTime(c.To)+n.timing.Heartbeat {
+		n.overloadedUntil = n.clock + n.stall
+	}
 	if took := n.clock - c.At; !known || took <= last.took || n.clock-last.at > quickestLasts*n.timing.Fail {
 		n.quickest[c.To] = shortestRoundTrip{took, n.clock}
 	}
@@ -62,9 +65,10 @@ func (n *Voter) lateAfter(peer gossip.Address) time.Duration {
 	return max(catalog.AnswerWait(n.timing), n.answerWindow(peer))
 }
 
-// overloaded reports whether answers take longer than a heartbeat. Silent members are then likely to be busy too, so
-// the node makes only a few calls at a time.
-func (n *Voter) overloaded() bool { return n.lag() > n.timing.Heartbeat }
+// overloaded reports whether answers take longer than a heartbeat, or one has done so within Stall. Silent members are
+// then likely to be busy too, so the node makes only a few calls at a time. The lag alone would not do: on a starved
+// machine it keeps falling below a heartbeat, and each burst of calls then prolongs the overload.
+func (n *Voter) overloaded() bool { return n.lag() > n.timing.Heartbeat || n.clock < n.overloadedUntil }
 
 // behind reports whether the node has a backlog, or is building one up because answers take longer than a round.
 func (n *Voter) behind() bool { return n.backlogged() || n.lag() > n.timing.Gossip && n.congested() }
@@ -118,8 +122,8 @@ func (n *Voter) congested() bool {
 			continue // most searches are never answered, and must not hold up calls to members
 		}
 		due := n.clock-c.At+n.timing.Heartbeat/2 >= n.answerTime(c.To)
-		expected := !c.expectsSilence && !n.state.Doubtful(c.To) && !n.state.Missing(c.To)
-		if due && (expected || n.overloaded()) {
+		silent := n.state.Doubtful(c.To) || !n.overloaded() && (c.expectsSilence || n.state.Missing(c.To))
+		if due && (!silent || n.lag() > n.timing.Heartbeat) {
 			waiting++
 		}
 	}

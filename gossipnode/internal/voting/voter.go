@@ -46,6 +46,8 @@ type Voter struct {
 	quickest map[gossip.Address]shortestRoundTrip
 	// backlogUntil is the time until which the node assumes that it is behind with its events. See noteBacklog.
 	backlogUntil time.Duration
+	// overloadedUntil is the time until which the node assumes that its peers are busy. See overloaded.
+	overloadedUntil time.Duration
 	// shortUntil is the time until which the node assumes that its machine lacks descriptors. See noteShortage.
 	shortUntil time.Duration
 	// roundAt is when the node last began a round that it has not skipped.
