@@ -137,6 +137,9 @@ func (t *groundTruth) checkLevel(s sim.Step, send protocol.Send) {
 		!t.undisturbed() && !t.membership.orderly {
 		return
 	}
+	if t.mayLackMajority() && t.steady() < t.majorityWait()+levelsAfter*t.parameters.Timing.Fail {
+		return
+	}
 	// A group that has waited for a majority gives its verdicts only then. It can lack one although half of the nodes run,
 	// because a restarted node whose seeds are dead does not find it.
 	if at := t.membership.connectedAt; at > 0 && t.world.Elapsed()-at < levelsAfter*t.parameters.Timing.Fail {

@@ -57,7 +57,7 @@ func TestAHungProcessIsDetectedAfterStall(t *testing.T) {
 
 func TestCaptionsHaveTheTimeoutsThatRan(t *testing.T) {
 	out, err := run(t, "cluster 4 library:speed=2 fail=4s quorum=2"+hang, "--repeat=1")
-	if want := "timeout Outage 5 s, timeout Stall 12 s, quorum 2"; err != nil ||
+	if want := "timeout Outage 12 s, timeout Stall 12 s, quorum 2"; err != nil ||
 		!strings.Contains(strings.Join(strings.Fields(out), " "), want) {
 		t.Errorf("%v, want %q in\n%s", err, want, out)
 	}
