@@ -40,7 +40,7 @@ var situations = []situation{
 		"dead-on-one-side", "brr monitor=off", "kill node8; await dead node8; partition node1,node2; sleep 20s",
 		`e.k === 'cell' && e.suspect && e.by > 1 && e.of < 2 && ` +
 			`[0, 1].every((of) => !gossip.views[0].history.at(e.t - 1e-3).count[of])`,
-		`\. node5 and node6 only suspect some of the other 2\. \|`, // both begin to suspect at the same instant
+		`\. node4, node5 and node6 only suspect some of the other 2\. \|`, // all begin to suspect at the same instant
 	},
 	{"cut", "brr", "cut node3 node4", `e.what === 'cut'`, `though everything that node3 sends to node4 is lost\. \|`},
 	{

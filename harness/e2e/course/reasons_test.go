@@ -184,7 +184,7 @@ var reasons = []reason{
 			verdictTime, mean, 11, 20,
 		},
 	}},
-	{"11-no-common-clock", "causes no false suspicion here. They all come from T_fail", []experiment{
+	{"11-no-common-clock", "causes none of the false suspicions here. They all come from T_fail", []experiment{
 		{
 			"longer T_fail, common rounds", "cluster 8 scrr align=true fail=13s; await settled; calm 100s",
 			observersWrong, each, 0, 0,
