@@ -62,9 +62,10 @@ func TestRestartOnTheSmallSideGivesNoVerdict(t *testing.T) {
 		few, timing := nodeNames(6, 8), w.Config().Timing
 		forbidVerdicts(t, w, few)
 		w.Partition(few)
-		w.Run(time.Duration(w.Config().Seed%4) * timing.Gossip / 2)
+		before := time.Duration(w.Config().Seed%4) * timing.Gossip / 2
+		w.Run(before)
 		w.Restart("node6")
-		w.Run(30 * timing.Fail)
+		w.Run(30*timing.Fail - before) // the wait for a majority runs from the cut
 	})
 }
 
