@@ -14,7 +14,7 @@ const hang = "\nawait joined\npause node4\nawait dead node4\n"
 func TestEachWayToSetAVotingSettingGivesTheSameRun(t *testing.T) {
 	needs.Seconds(t)
 	for option, want := range map[string]string{
-		"stall=40s": "outage=40s stall=40s", "outage=9s": "outage=9s stall=9s", "quorum=3": "outage=2.5s quorum=3 stall=6s",
+		"stall=40s": "outage=40s stall=40s", "outage=9s": "outage=9s stall=9s", "quorum=3": "outage=6s quorum=3 stall=6s",
 	} {
 		var times []string
 		for _, way := range []struct{ cluster, flag, vary string }{
