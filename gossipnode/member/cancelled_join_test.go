@@ -11,6 +11,7 @@ import (
 
 	"gossiprpc/gossipnode/member"
 	"gossiprpc/gossipnode/member/membertest"
+	"gossiprpc/internal/needs"
 )
 
 const newcomer = "new:5000"
@@ -97,5 +98,39 @@ func TestACancelledJoinLeavesAnotherProcessOfItsNameAlone(t *testing.T) {
 				t.Errorf("crashed %t: the members list %v, and listed %v before", crashed, newcomerAt(all), before)
 			}
 		})
+	}
+}
+
+func TestACancelledJoinUnderAFailedNameIsNoSecondFailure(t *testing.T) {
+	needs.Seconds(t)
+	for _, roundTrip := range []time.Duration{20 * time.Millisecond, 150 * time.Millisecond, 250 * time.Millisecond} {
+		for absent := 5 * fail; absent < 6*fail; absent += fail / 4 { // the members call a failed one now and then
+			for timeout := roundTrip / 8; timeout < 4*roundTrip; timeout += roundTrip / 4 {
+				synctest.Test(t, func(t *testing.T) { checkJoinUnderAFailedName(t, roundTrip, absent, timeout) })
+			}
+		}
+	}
+}
+
+func checkJoinUnderAFailedName(t *testing.T, roundTrip, absent, timeout time.Duration) {
+	t.Helper()
+	n, all := distantCluster(t)
+	for i := range all {
+		n.Delay(numbered(i), newcomer, roundTrip)
+	}
+	first := join(t, n.Config(newcomer, numbered(0)))
+	pass(5 * fail)
+	crash(t, first)
+	pass(absent)
+	before := newcomerAt(all)
+	if !joinWithin(t, n.Config(newcomer, numbered(0)), timeout) {
+		return
+	}
+	pass(10 * fail)
+	for i, m := range newcomerAt(all) {
+		if m != before[i] && m.State != member.Left {
+			t.Errorf("round trip %v, absent for %v, timeout %v: %s lists %v, and listed %v before",
+				roundTrip, absent, timeout, numbered(i), m, before[i])
+		}
 	}
 }

@@ -59,6 +59,8 @@ func (n *Voter) leave() {
 	n.Stop()
 	clear(n.purposes)
 	n.farewell.began = n.clock
+	// A caller whose entry has not come yet is a stranger. As a peer, it would get gossip that cannot say "left".
+	n.Drop(func(a gossip.Address) bool { return slices.Contains(n.farewell.strangers, a) && n.generationOf(a) == 0 })
 	for a, e := range n.Peers {
 		if status, _ := n.state.Status(a); votes(e) && status != agreement.Dead {
 			n.farewell.untold = append(n.farewell.untold, a)
