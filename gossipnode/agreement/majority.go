@@ -23,6 +23,8 @@ type standing struct {
 	hears int
 	// of is the number of all voters, and counted leaves out those that have been absent for too long.
 	of, counted int
+	// doubted is the number of voters that are silent or accused.
+	doubted int
 	// isolated is set if the node hears fewer than half of the counted voters, or if none can call it.
 	isolated bool
 	// belowQuorum is set if the node hears fewer voters than [Config.Quorum].
@@ -39,7 +41,9 @@ func (s *State) stand() standing {
 		if m == s.self || !m.votes() && !s.misses(m) {
 			continue
 		}
-		t.of++
+		if t.of++; m.silent() || m.accused() {
+			t.doubted++
+		}
 		if m.votes() && s.silentFor(m) < s.config.Fail {
 			t.hears++
 		} else if !s.counts(m) {

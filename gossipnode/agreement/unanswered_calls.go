@@ -42,6 +42,8 @@ type unansweredPeriod struct {
 	lastCall time.Time
 	// triedAt is the start of the first call that the node's machine could make. It is usually the same as since.
 	triedAt time.Time
+	// exhaustedAt is when a call last failed or waited for lack of a descriptor. The wait begins no earlier.
+	exhaustedAt time.Time
 	// listed is the latest period in which the member kept calling the node, or callers kept listing it as alive. presentAt
 	// is the end of the latest one that has counted: see [State.listed].
 	listed    period
@@ -88,11 +90,11 @@ func (s *State) unanswered(in Unanswered) {
 	}
 	t := &m.silence
 	if in.Cause == Exhausted {
-		t.since = cmp.Or(t.since, in.Called)
+		t.since, t.exhaustedAt = cmp.Or(t.since, in.Called), s.now
 		return
 	}
 	t.accusing = t.accusing || !t.triedAt.IsZero() && in.Called.After(t.triedAt) || m.accused() || m.hangs(in)
-	t.since, t.triedAt = cmp.Or(t.since, in.Called), cmp.Or(t.triedAt, in.Called)
+	t.since, t.triedAt = cmp.Or(t.since, in.Called), cmp.Or(t.triedAt, latest(in.Called, t.exhaustedAt))
 	if in.Cause != Unexplained || t.cause == Refused && in.Called.After(t.lastCall) {
 		t.cause = in.Cause
 	}
@@ -222,6 +224,16 @@ func (s *State) wait(m *member) time.Duration {
 	return s.config.Stall
 }
 
+// takeoverDelay returns by how much a wait is extended so that the small side of a partition stops first. Its members
+// learn of the partition from each other, so it needs one more step for each doubling of its size.
+func (s *State) takeoverDelay(m *member) time.Duration {
+	if m.silence.cause == Refused || s.standing.doubted < 2 {
+		return 0
+	}
+	steps := time.Duration(bits.Len(uint(s.standing.doubted - 1)))
+	return max(0, s.config.Takeover.One+steps*s.config.Takeover.Step-s.wait(m))
+}
+
 // waitEnds returns when the wait before a verdict about a silent member is over. The wait normally starts with the
 // node's first unanswered call. There are two adjustments:
 //
@@ -238,7 +250,7 @@ func (s *State) waitEnds(m *member) time.Time {
 			since = latest(first, since.Add(-s.config.Fail/4))
 		}
 	}
-	return latest(since, m.silence.agreedAt.Add(-s.config.Fail)).Add(wait)
+	return latest(since, m.silence.agreedAt.Add(-s.config.Fail)).Add(wait + s.takeoverDelay(m))
 }
 
 func latest(a, b time.Time) time.Time {

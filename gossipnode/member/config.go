@@ -75,7 +75,7 @@ type Config struct {
 	//
 	// With a Quorum of over half, the small side of a partition stops being ready before the large side declares it failed.
 	// That needs an Outage of at least 3 times Fail, 30 times Heartbeat and 30 times Gossip. A shorter one gets a
-	// warning. Slow answers just before the partition can break that order: docs/LIBRARY.md has all conditions.
+	// warning. docs/LIBRARY.md has all conditions.
 	Quorum int
 
 	// Access restricts who may join. By default anyone who can reach the port may.

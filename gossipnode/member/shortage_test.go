@@ -120,3 +120,31 @@ func TestTheWaitBeginsAfterALackOfDescriptors(t *testing.T) {
 		}
 	})
 }
+
+// A call can wait for a descriptor without failing, as in a name lookup. That time is no part of the wait either.
+func TestAShortPauseAfterALackOfDescriptorsGivesNoVerdict(t *testing.T) {
+	for lack := 3 * fail; lack < 6*fail; lack += fail / 4 {
+		synctest.Test(t, func(t *testing.T) {
+			n := membertest.NewNetwork()
+			var short atomic.Bool
+			first := n.Config(numbered(0))
+			first.Logger = slog.New(logs)
+			peer := join(t, first)
+			c := n.Config(numbered(1), peer.Name())
+			c.Logger, c.Dial = slog.New(logs), failingWhile(&short, syscall.EMFILE, c.Dial)
+			cluster := join(t, c)
+			pass(5 * fail)
+			short.Store(true)
+			n.Pause(peer.Name()) // the call on the open connection waits, and the TCP probes fail
+			pass(lack)
+			short.Store(false)
+			if pass(fail); len(cluster.Current()) != 2 {
+				t.Errorf("%v after a lack of descriptors of %v: %v", fail, lack, cluster.Members())
+			}
+			if pass(bound(2)); len(cluster.Current()) != 1 {
+				t.Errorf("no verdict about a peer that hangs: %v", cluster.Members())
+			}
+			n.Resume(peer.Name())
+		})
+	}
+}

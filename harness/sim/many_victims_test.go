@@ -29,7 +29,10 @@ type groupFailure struct {
 	scattered     bool
 	// roundTrip is the distance between the members with odd and with even numbers.
 	roundTrip time.Duration
-	seed      uint64
+	// sudden is set if the members become that distant only shortly before the fault.
+	sudden bool
+	quorum bool
+	seed   uint64
 }
 
 // guarantee is the worst-case detection time of docs/LIBRARY.md, with the default settings.
@@ -42,17 +45,27 @@ func (g groupFailure) run(t *testing.T) time.Duration {
 	t.Helper()
 	c := simtest.Config(t, "library")
 	c.Nodes, c.Judges, c.Seed = g.size, harness.NodesAlone, g.seed
+	if g.quorum {
+		c.Quorum = g.size/2 + 1
+	}
 	w, r := simtest.World(t, c), rand.New(rand.NewPCG(g.seed, 0))
 	all := slices.Clone(w.Nodes())
-	for i, a := range all {
-		for k := i + 1; k < len(all) && g.roundTrip > 0; k += 2 {
-			w.SetDistance(a, all[k], g.roundTrip)
+	move := func() {
+		for i, a := range all {
+			for k := i + 1; k < len(all) && g.roundTrip > 0; k += 2 {
+				w.SetDistance(a, all[k], g.roundTrip)
+			}
 		}
+	}
+	if !g.sudden {
+		move()
 	}
 	if !w.AwaitJoined(time.Minute) {
 		t.Fatalf("%+v: the members have not joined", g)
 	}
-	w.Run(10*time.Second + time.Duration(r.Int64N(int64(2*time.Second))))
+	w.Run(10 * time.Second)
+	move()
+	w.Run(time.Duration(r.Int64N(int64(2 * time.Second))))
 	slices.SortFunc(all, func(a, b string) int { return cmp.Compare(w.Address(a), w.Address(b)) })
 	first := r.IntN(g.size)
 	if all = slices.Concat(all[first:], all[:first]); g.scattered {
@@ -86,6 +99,7 @@ func TestTheGuaranteeHoldsForUpToHalfOfTheMembers(t *testing.T) {
 			groupFailure{
 				fault: fault, size: size, victims: []int{1 + r.IntN(most), most}[r.IntN(2)], scattered: r.IntN(2) == 0,
 				roundTrip: []time.Duration{0, 0, 100, 398}[r.IntN(4)] * time.Millisecond, seed: seed,
+				sudden: r.IntN(2) == 0, quorum: r.IntN(2) == 0,
 			}.run(t)
 		}
 	}

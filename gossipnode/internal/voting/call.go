@@ -113,7 +113,7 @@ func (n *Voter) tellOutcome(c call, o callOutcome) {
 		n.gossiper.Ended(c.Call, protocol.Failed{})
 		return
 	}
-	lag := n.lag()
+	lag, _ := n.gossiper.Lag()
 	if n.gossiper.Ended(c.Call, protocol.Delivered{}); n.quiet != nil {
 		n.gossiper.CorrectLag(n.quiet.delay(c, lag))
 	}

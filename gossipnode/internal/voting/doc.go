@@ -30,6 +30,7 @@
 //   - accuses: a member that has never heard of the target votes against it, once it has run for T_fail.
 //   - half: members that are declared failed but answer again may vote, and all failed ones then count.
 //   - waitEnds: the wait starts with an earlier accusation by a peer, but at most T_fail before the agreement.
+//   - takeoverDelay: with a quorum, the library waits longer for a larger group, which needs longer to notice a partition.
 //   - failed: a call that began after the agreement must have failed too.
 //   - failed: after a wait of more than T_fail, the votes must be recent.
 //   - reachesQuorum: a quorum must have given signs of life since the silence began.
@@ -37,7 +38,7 @@
 //   - absentSince: new processes that keep falling silent at once do not end the absence of their name.
 //   - recovered: a process that was declared failed must keep answering for a while before it returns.
 //
-// No limit on calls delays a verdict, unless answers are slow: see Voter.probeSilent and Quiet.continueWalk.
+// No limit on calls delays a verdict, unless the node is overloaded: see Voter.probeSilent and Quiet.continueWalk.
 //
 // # Reading the package
 //

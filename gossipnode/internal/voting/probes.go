@@ -12,7 +12,7 @@ const (
 	// maxProbes limits how many silent members a node calls again at each heartbeat. On an overloaded machine many are
 	// silent, and calls to all of them would keep it overloaded.
 	maxProbes = 3
-	// maxKnocks limits the TCP probes that are pending at once while answers are slow.
+	// maxKnocks limits the TCP probes that are pending at once while the node is overloaded.
 	maxKnocks = 8
 	// extraTargets is how many extra peers a node gossips with at each heartbeat while it suspects a member.
 	extraTargets = 3
@@ -85,8 +85,8 @@ func (n *Voter) pursueSilent() {
 	}
 }
 
-// probeSilent calls the silent members whose verdicts need a call, and up to maxProbes of the others. While answers are
-// slow or descriptors are short, that limit applies to all of them. It continues after the one that it called last, so
+// probeSilent calls the silent members whose verdicts need a call, and up to maxProbes of the others. During an overload
+// or a lack of descriptors, that limit applies to all of them. It continues after the one that it called last, so
 // that all get their turn.
 func (n *Voter) probeSilent(silent []gossip.Address) {
 	calling := n.targets(n.onTime)

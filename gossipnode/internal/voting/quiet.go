@@ -220,7 +220,7 @@ func (n *Quiet) afterBeat() {
 	if calm || n.onlyNews() {
 		n.gossiper.CountAsHeard(n.state.Watched()) // if one were silent, its predecessor would have accused it
 	}
-	if !calm && !n.congested() {
+	if !calm && (!n.overloaded() || !n.congested()) {
 		n.pursueSilent()
 	}
 	if n.Started() && n.clock >= n.nextSummary {

@@ -82,6 +82,7 @@ func TestSearchesDoNotCongest(t *testing.T) {
 	for _, searches := range []bool{false, true} {
 		q := deciding(t, catalog.DefaultParameters(library)).quiet
 		q.gossiper.CorrectLag(0, time.Second)
+		q.overloadedUntil = q.stall
 		for _, a := range []gossip.Address{"c:1", "d:1"} {
 			q.track(q.sendOwnEntry(a), purpose{isSearch: searches})
 		}

@@ -13,8 +13,12 @@ import (
 // nothing about other peers, so each peer has its own answer time. Or the machines may be busy, which delays all
 // answers. The gossiper's lag estimates this delay.
 
+// lag returns that estimate. Without an overload it is at most a heartbeat, because the network may have become slower.
 func (n *Voter) lag() time.Duration {
 	lag, _ := n.gossiper.Lag()
+	if !n.overloaded() {
+		return min(lag, n.timing.Heartbeat)
+	}
 	return lag
 }
 
@@ -31,10 +35,12 @@ func (n *Voter) noteAnswerTime(c call) {
 		return // an entry for an unknown address would never be removed
 	}
 	last, known := n.quickest[c.To]
-	if known && !c.unreached && n.clock-c.At > n.answerTime(c.To)+n.timing.Heartbeat {
+	took := n.clock - c.At
+	slower := known && took > n.answerTime(c.To)+n.timing.Heartbeat
+	if !c.unreached && (took > catalog.AnswerWait(n.timing) || slower && n.overloaded()) {
 		n.overloadedUntil = n.clock + n.stall
 	}
-	if took := n.clock - c.At; !known || took <= last.took || n.clock-last.at > quickestLasts*n.timing.Fail {
+	if !known || took <= last.took || n.clock-last.at > quickestLasts*n.timing.Fail {
 		n.quickest[c.To] = shortestRoundTrip{took, n.clock}
 	}
 }
@@ -65,10 +71,10 @@ func (n *Voter) lateAfter(peer gossip.Address) time.Duration {
 	return max(catalog.AnswerWait(n.timing), n.answerWindow(peer))
 }
 
-// overloaded reports whether answers take longer than a heartbeat, or one has done so within Stall. Silent members are
-// then likely to be busy too, so the node makes only a few calls at a time. The lag alone would not do: on a starved
-// machine it keeps falling below a heartbeat, and each burst of calls then prolongs the overload.
-func (n *Voter) overloaded() bool { return n.lag() > n.timing.Heartbeat || n.clock < n.overloadedUntil }
+// overloaded reports whether an answer has taken longer than any round trip that the guarantee allows. Silent members are
+// then likely to be busy too, so the node makes only a few calls at a time. The overload lasts until no answer has been
+// a heartbeat slower than usual for Stall, because each burst of calls would prolong it.
+func (n *Voter) overloaded() bool { return n.clock < n.overloadedUntil }
 
 // behind reports whether the node has a backlog, or is building one up because answers take longer than a round.
 func (n *Voter) behind() bool { return n.backlogged() || n.lag() > n.timing.Gossip && n.congested() }

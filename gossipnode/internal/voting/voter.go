@@ -71,10 +71,21 @@ func newVoter(core protocol.Core, c catalog.Config, now time.Time, quiet *Quiet)
 		state: agreement.New(agreement.Config{
 			Self: c.Self, Heartbeat: c.Timing.Heartbeat, Fail: c.Timing.Fail, Stall: c.Stall, Outage: c.Outage,
 			Recover: c.Recover, Second: quiet != nil, Witness: quiet != nil, Identified: quiet != nil, Quorum: c.Quorum,
+			Takeover: takeover(c, quiet != nil),
 		}),
 	}
 	n.gossiper = protocol.NewGossiper(core, c.Config, n)
 	return n
+}
+
+// takeover returns how long the library's verdicts wait for the small side of a partition. A user who sets a shorter
+// Outage has given up that order. A step is a round, and the call that takes its gossip to a distant member.
+func takeover(c catalog.Config, library bool) agreement.Takeover {
+	one := catalog.OrderlyOutage(c.Timing)
+	if !library || c.Quorum == 0 || c.Outage < one {
+		return agreement.Takeover{}
+	}
+	return agreement.Takeover{One: one, Step: c.Timing.Gossip + c.Timing.Fail/4}
 }
 
 // instant converts a reading of n.clock to a time.Time.

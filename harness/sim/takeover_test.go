@@ -1,0 +1,99 @@
+package sim_test
+
+import (
+	"cmp"
+	"math/rand/v2"
+	"slices"
+	"testing"
+	"time"
+
+	"gossiprpc/gossipnode/agreement"
+	"gossiprpc/harness"
+	"gossiprpc/harness/internal/simtest"
+	"gossiprpc/harness/sim"
+	"gossiprpc/internal/needs"
+)
+
+// slowSplit is a run in which a cluster of the library with a quorum is split, and some round trips are slow.
+type slowSplit struct {
+	size, small int
+	scattered   bool
+	// roundTrip applies among the first slow members, of which the small side comes first.
+	roundTrip time.Duration
+	slow      int
+	// before is how long before the split the round trips become slow. Zero means that they have always been.
+	before time.Duration
+	// recovers is set if the round trips are quick again from the split on.
+	recovers bool
+	seed     uint64
+}
+
+// run returns the times from the split until the last member of the small side stops being ready, and until the first
+// verdict about any of them. Neither is longer than the guarantee.
+func (s slowSplit) run(t *testing.T) (stopped, declared time.Duration) {
+	t.Helper()
+	c := simtest.Config(t, "library")
+	c.Nodes, c.Judges, c.Seed, c.Quorum = s.size, harness.NodesAlone, s.seed, s.size/2+1
+	w, r := simtest.World(t, c), rand.New(rand.NewPCG(s.seed, 0))
+	all := slices.Clone(w.Nodes())
+	slices.SortFunc(all, func(a, b string) int { return cmp.Compare(w.Address(a), w.Address(b)) })
+	first := r.IntN(s.size)
+	if all = slices.Concat(all[first:], all[:first]); s.scattered {
+		r.Shuffle(s.size, func(i, k int) { all[i], all[k] = all[k], all[i] })
+	}
+	setRoundTrip := func(d time.Duration) {
+		for i, a := range all[:s.slow] {
+			for _, b := range all[:i] {
+				w.SetDistance(a, b, d)
+			}
+		}
+	}
+	if s.before == 0 {
+		setRoundTrip(s.roundTrip)
+	}
+	if !w.AwaitJoined(time.Minute) {
+		t.Fatalf("%+v: the members have not joined", s)
+	}
+	w.Run(15*time.Second + time.Duration(r.Int64N(int64(2*time.Second))))
+	setRoundTrip(s.roundTrip)
+	if w.Run(s.before); s.recovers {
+		setRoundTrip(0)
+	}
+	small, began := all[:s.small], w.Elapsed()
+	stopped, declared = 0, guarantee(s.size)
+	w.Observe(sim.Hooks{Step: func(step sim.Step) {
+		if slices.Contains(small, step.Name) && step.Node.Library.Ready() {
+			stopped = step.At - began
+		}
+		for _, e := range step.Effects {
+			if d, ok := e.(agreement.Event); ok && d.Kind == agreement.Failed {
+				declared = min(declared, step.At-began)
+			}
+		}
+	}})
+	w.Partition(small)
+	w.RunUntil(func() bool { return w.Elapsed()-began > max(declared, stopped)+time.Second }, guarantee(s.size))
+	return stopped, declared
+}
+
+func drawSlowSplit(seed uint64, most int) slowSplit {
+	r := rand.New(rand.NewPCG(seed, 1))
+	s := slowSplit{size: 3 + r.IntN(most-2), scattered: r.IntN(3) == 0, recovers: r.IntN(3) == 0, seed: seed}
+	half := (s.size - 1) / 2
+	s.small = []int{1 + r.IntN(half), half}[r.IntN(2)]
+	s.slow = []int{s.small, s.small, s.small + r.IntN(s.size-s.small), s.size}[r.IntN(4)]
+	s.roundTrip = []time.Duration{0, 100, 190, 300, 398, 398}[r.IntN(6)] * time.Millisecond
+	s.before = []time.Duration{0, 1, 500, 2000, 8000}[r.IntN(5)] * time.Millisecond
+	return s
+}
+
+func TestTheSmallSideStopsFirstAlsoIfAnswersAreSlow(t *testing.T) {
+	needs.Seconds(t)
+	needs.NoRaceDetector(t)
+	for seed := range needs.BySize[uint64](16, 60) {
+		s := drawSlowSplit(seed, needs.BySize(40, 101))
+		if stopped, declared := s.run(t); stopped >= declared || declared == guarantee(s.size) {
+			t.Errorf("%+v: the small side is ready until %v, and the first verdict comes after %v", s, stopped, declared)
+		}
+	}
+}
