@@ -1,16 +1,11 @@
 package deploy
 
 import (
-	"embed"
-	"io/fs"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 )
-
-// The files are embedded, so that a mutant's overlay changes them.
-//
-//go:embed systemd/*.service swarm/stack.yml kubernetes/*.yaml
-var files embed.FS
 
 // TestStatedConfinement checks that the files ask for what DEPLOY.md promises. It starts no orchestrator.
 func TestStatedConfinement(t *testing.T) {
@@ -28,26 +23,26 @@ func TestStatedConfinement(t *testing.T) {
 		{stack, "user:", 0},
 		{stack, `test: ["${HEALTH_CHECK_KIND:-CMD}", gossipnode, health,`, 1},
 		{stack, "resources: {limits: {memory: ", 3},
-		{"kubernetes/*", "runAsNonRoot: true", 3},
-		{"kubernetes/*", "readOnlyRootFilesystem: true", 3},
-		{"kubernetes/*", "limits: {memory: ", 3},
-		{"kubernetes/*", "- configMapRef: {name: settings}", 3}, // a cluster name must reach all programs
-		{"kubernetes/*", "livenessProbe:", 3},
-		{"kubernetes/*", "readinessProbe:", 3},
-		{"kubernetes/*", "httpGet: {path: /healthz, port: metrics}", 5},
+		{"kubernetes/*.yaml", "runAsNonRoot: true", 3},
+		{"kubernetes/*.yaml", "readOnlyRootFilesystem: true", 3},
+		{"kubernetes/*.yaml", "limits: {memory: ", 3},
+		{"kubernetes/*.yaml", "- configMapRef: {name: settings}", 3}, // a cluster name must reach all programs
+		{"kubernetes/*.yaml", "livenessProbe:", 3},
+		{"kubernetes/*.yaml", "readinessProbe:", 3},
+		{"kubernetes/*.yaml", "httpGet: {path: /healthz, port: metrics}", 5},
 		{"kubernetes/node.yaml", "httpGet: {path: /readyz, port: metrics}", 1},
 		{"kubernetes/node.yaml", "shareProcessNamespace: true", 1},
 		{"kubernetes/node.yaml", "terminationGracePeriodSeconds: 10", 1},
 		{policies, "- {key: app.kubernetes.io/name, operator: In, values: [node, monitor, provider]}", 1},
 		{policies, `matchLabels: {gossip-metrics: "yes"}`, 1},
 	} {
-		names, err := fs.Glob(files, c.files)
+		names, err := filepath.Glob(c.files)
 		if err != nil {
 			t.Fatal(err)
 		}
 		found := 0
 		for _, name := range names {
-			text, err := files.ReadFile(name)
+			text, err := os.ReadFile(name)
 			if err != nil {
 				t.Fatal(err)
 			}

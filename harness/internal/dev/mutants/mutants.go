@@ -1,13 +1,11 @@
 // Package mutants does mutation tests: it breaks rules of the project on purpose, one at a
 // time, and reports the changes that no test notices.
 //
-// A mutant is a small change to one file. Listed mutants are in the folder list, and each of
-// them breaks a rule. Random mutants are changes to the syntax of a package's files. Mutants
-// never touch the source tree: they are built with the overlay flag of the go command, and run
-// in a scratch folder.
+// A mutant is a small change to one file, which breaks a rule. The folder list has the mutants of the three programs,
+// of the library, and of the checks that decide whether a run passes. The rest of the harness has none.
 //
-// Listed mutants are tried with the tests of their own package and of the packages that they
-// name, and then with chaos. Random mutants are tried with the tests of their own package only.
+// Mutants never touch the source tree: they are built with the overlay flag of the go command, and run in a scratch
+// folder. They are tried with the tests of their own package and of the packages that they name, and then with chaos.
 // The first failure means that the mutant was noticed. The same tests must pass without it.
 package mutants
 
@@ -23,7 +21,6 @@ import (
 type Mutant struct {
 	Name  string
 	Rule  string   // the rule that it breaks
-	Equal string   // why the change has no noticeable effect; empty: it has one
 	Also  []string // folders of further packages whose tests should notice it
 	Test  string   // a test in the last of its packages that notices it, and runs first to save time; optional
 	Seed  uint64   // a seed with which chaos notices it; 0: none

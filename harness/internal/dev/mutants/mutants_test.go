@@ -184,8 +184,8 @@ func TestSample(t *testing.T) {
 		}
 	}
 	for _, m := range all {
-		if chosen[m.Name] != (m.Equal == "") {
-			t.Errorf("%s: chosen is %v", m.Name, chosen[m.Name])
+		if !chosen[m.Name] {
+			t.Errorf("no commit chooses %s", m.Name)
 		}
 	}
 }

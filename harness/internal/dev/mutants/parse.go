@@ -51,9 +51,8 @@ func Read(lists fs.FS, folder string) ([]Mutant, error) {
 //	-		q.states = &e
 //	+		q.states = cmp.Or(q.states, &e)
 //
-// Empty lines and lines with # are ignored. An entry whose change has no noticeable effect
-// has the key equal, with the reason, in place of rule. The key seed names a seed of chaos
-// that notices a mutant that no test notices. The key test names a test that runs first.
+// Empty lines and lines with # are ignored. The key seed names a seed of chaos that notices
+// a mutant that no test notices. The key test names a test that runs first.
 func Parse(text string) ([]Mutant, error) {
 	var all []Mutant
 	var m *Mutant
@@ -77,8 +76,6 @@ func Parse(text string) ([]Mutant, error) {
 			fresh = false
 		case key == "rule":
 			m.Rule = value
-		case key == "equal":
-			m.Equal = value
 		case key == "also":
 			m.Also = strings.Fields(value)
 		case key == "test":
@@ -126,8 +123,8 @@ func (m Mutant) complete() error {
 		missing = "has no name"
 	case m.File == "":
 		missing = "names no file"
-	case (m.Rule == "") == (m.Equal == ""):
-		missing = "needs either the key rule or the key equal"
+	case m.Rule == "":
+		missing = "names no rule"
 	case len(m.Hunks) == 0:
 		missing = "changes nothing"
 	default:

@@ -30,22 +30,18 @@ file: d/e.go
 	if d := cmp.Diff([]string{"d", "a/b", "c"}, got[0].Rooms()); d != "" {
 		t.Error(d)
 	}
-	if d := cmp.Diff(got, parsed(t, strings.Replace(got[0].String(), "file:", "also: a/b c\nfile:", 1))); d != "" {
-		t.Errorf("written and read again:\n%s", d)
-	}
 }
 
 func TestParseNamesWhatIsWrong(t *testing.T) {
 	for list, want := range map[string]string{
-		"rule: x\n":                    "comes before any mutant",
-		"mutant: m\nfile: f\n-a\n+b\n": "rule",
-		"mutant: m\nrule: r\nequal: e\nfile: f\n-a\n+b\n": "rule",
-		"mutant: m\nrule: r\n-a\n+b\n":                    "names no file",
-		"mutant: m\nrule: r\nfile: f\n":                   "changes nothing",
-		"mutant: m\nrule: r\nfile: f\n+b\n":               "removes no line",
-		"mutant: m\nrule: r\nfile: f\n a\n":               "removes no line",
-		"mutant: m\nrole: r\n":                            "line 2",
-		"mutant:\nrule: r\nfile: f\n-a\n":                 "has no name",
+		"rule: x\n":                         "comes before any mutant",
+		"mutant: m\nfile: f\n-a\n+b\n":      "rule",
+		"mutant: m\nrule: r\n-a\n+b\n":      "names no file",
+		"mutant: m\nrule: r\nfile: f\n":     "changes nothing",
+		"mutant: m\nrule: r\nfile: f\n+b\n": "removes no line",
+		"mutant: m\nrule: r\nfile: f\n a\n": "removes no line",
+		"mutant: m\nrole: r\n":              "line 2",
+		"mutant:\nrule: r\nfile: f\n-a\n":   "has no name",
 	} {
 		if _, err := Parse(list); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, want %s", list, err, want)

@@ -3,12 +3,10 @@ package mutants
 import (
 	"context"
 	"errors"
-	"fmt"
 	"hash/crc32"
 	"io"
 	"runtime"
 	"slices"
-	"strconv"
 	"time"
 
 	"gossiprpc/harness/internal/commands/settings"
@@ -32,9 +30,7 @@ func TryListed(ctx context.Context, out io.Writer, v settings.Values) error {
 	if err != nil {
 		return unknownResultError{err}
 	}
-	some := slices.DeleteFunc(all, func(m Mutant) bool {
-		return m.Equal != "" || !v.Mutants.MatchString(m.Name)
-	})
+	some := slices.DeleteFunc(all, func(m Mutant) bool { return !v.Mutants.MatchString(m.Name) })
 	if len(some) == 0 {
 		return settings.Wrongf("MUTANTS=%s: no mutant has such a name", v.Mutants)
 	}
@@ -63,33 +59,8 @@ func Sample(ctx context.Context, out io.Writer) error {
 
 // sample returns the mutants that a commit chooses. They are neighbours in the list, so they need few packages.
 func sample(all []Mutant, commit string) []Mutant {
-	all = slices.DeleteFunc(slices.Clone(all), func(m Mutant) bool { return m.Equal != "" })
 	first := int(crc32.ChecksumIEEE([]byte(commit)) % uint32(len(all)))
 	return slices.Concat(all[first:], all[:first])[:min(sampled, len(all))]
-}
-
-// TryRandom tries random mutants of a package; see [Trial.Random].
-func TryRandom(ctx context.Context, out io.Writer, in settings.Input, pkg, count, seed string) error {
-	if _, err := in.Plan("mutants:random"); err != nil {
-		return err
-	}
-	n, err := strconv.Atoi(count)
-	if err != nil || n < 1 {
-		return settings.Wrongf("N=%s: want a number of mutants, 1 or more", count)
-	}
-	s, err := strconv.ParseUint(seed, 10, 64)
-	if err != nil {
-		return settings.Wrongf("SEED=%s: want a whole number", seed)
-	}
-	known, err := Read(List, "list")
-	if err != nil {
-		return unknownResultError{err}
-	}
-	tally, err := Trial{Root: ".", Limit: testLimit}.Random(ctx, out, pkg, n, s, known)
-	if err == nil && len(tally.Unnoticed) > 0 {
-		err = fmt.Errorf("%w %d of %d mutants", ErrUnnoticed, len(tally.Unnoticed), tally.Tried)
-	}
-	return sure(err)
 }
 
 func sure(err error) error {

@@ -23,10 +23,6 @@ import (
 	"gossiprpc/internal/needs"
 )
 
-// errBuild is wrapped by errors about mutants that do not compile. They say nothing about the
-// tests.
-var errBuild = errors.New("does not compile")
-
 // workspace builds and runs mutants in a scratch folder.
 type workspace struct {
 	root    string // root folder of the module
@@ -126,7 +122,7 @@ func (b *workspace) build(ctx context.Context, overlay, program, verb string, ar
 	// Most of the time of a mutant is its build, which is faster without debug information and with less collection.
 	args = append([]string{verb, "-gcflags=-dwarf=false", "-ldflags=-s -w"}, args...)
 	if _, err := tools.OutputIn(ctx, b.root, []string{"GOGC=400"}, "go", args...); err != nil {
-		return errors.Join(ctx.Err(), fmt.Errorf("%w: %w", errBuild, err))
+		return errors.Join(ctx.Err(), fmt.Errorf("does not compile: %w", err))
 	}
 	return nil
 }

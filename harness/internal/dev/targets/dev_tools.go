@@ -28,9 +28,6 @@ var devTools = []devTool{
 	{"mutants", "reports the listed bugs that no test catches", func(c mageTargetInput) error {
 		return c.run("mutants", mutants.TryListed)
 	}},
-	{"mutants:random PACKAGE N SEED", "does the same with N random bugs", func(c mageTargetInput) error {
-		return mutants.TryRandom(c, c.out, c.in, c.args[0], c.args[1], c.args[2])
-	}},
 	{"publish:module ADDRESS", "makes the module installable from a repository", func(c mageTargetInput) error {
 		return publish.Module(c, c.out, ".", c.args[0])
 	}},
@@ -50,7 +47,7 @@ func runTool(c mageTargetInput) error {
 	if len(c.args) == 0 {
 		fmt.Fprintln(c.out, "Run one with go tool mage dev TOOL:")
 		for _, tool := range devTools {
-			fmt.Fprintf(c.out, "  %-29s  %s\n", tool.usage, tool.what)
+			fmt.Fprintf(c.out, "  %-22s  %s\n", tool.usage, tool.what)
 		}
 		return nil
 	}

@@ -171,9 +171,7 @@ const mutantsPerStage = 80
 func mutantParts(all []mutants.Mutant) [][]string {
 	var names []string
 	for _, m := range all {
-		if m.Equal == "" {
-			names = append(names, m.Name)
-		}
+		names = append(names, m.Name)
 	}
 	return dealAtMost(names, mutantsPerStage)
 }

@@ -222,7 +222,7 @@ func TestEachMutantHasOneStage(t *testing.T) {
 		}
 	}
 	for _, m := range all {
-		if n := count(selections, m.Name); n != 1 && m.Equal == "" {
+		if n := count(selections, m.Name); n != 1 {
 			t.Errorf("the mutant %q is in %d stages, want 1", m.Name, n)
 		}
 	}
