@@ -17,9 +17,6 @@ var (
 	section  = regexp.MustCompile(`([A-Z-]+\.md), "([^"]+)"`)
 )
 
-// storedRuns is the folder with the runs of earlier releases. They cite the pages of their time, and must not change.
-const storedRuns = "harness/internal/replay/testdata/"
-
 // TestCitations checks that everything exists that comments, pages and tables refer to.
 func TestCitations(t *testing.T) {
 	texts := readTexts(t, "..")
@@ -30,9 +27,6 @@ func TestCitations(t *testing.T) {
 		}
 	}
 	for name, text := range texts {
-		if strings.HasPrefix(name, storedRuns) {
-			continue
-		}
 		for _, dangling := range dangling(text, pages) {
 			t.Errorf("%s cites %s, which is not here", name, dangling)
 		}

@@ -10,7 +10,8 @@ import (
 
 // BenchmarkRecording reads the record of a node in a cluster of eight, and writes it again.
 func BenchmarkRecording(b *testing.B) {
-	file := testfile.Read(b, "../../harness/internal/replay/testdata/feff13d/single-rr-8/records/node1-1.rec")
+	runs := testfile.Unzip(b, "../../harness/internal/replay/testdata/feff13d.zip")
+	file := testfile.Read(b, runs+"/feff13d/single-rr-8/records/node1-1.rec")
 	all, _, err := read(file)
 	if err != nil {
 		b.Fatal(err)

@@ -2,8 +2,11 @@
 package testfile
 
 import (
+	"archive/zip"
+	"errors"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 )
 
@@ -48,6 +51,28 @@ func Copy(tb testing.TB, folder string) string {
 	to := tb.TempDir()
 	if err := os.CopyFS(to, os.DirFS(folder)); err != nil {
 		tb.Fatal(err)
+	}
+	return to
+}
+
+// Unzip unpacks the archives that match a pattern into a new temporary folder, and returns that. The files of a.zip go
+// into its subfolder a.
+func Unzip(tb testing.TB, pattern string) string {
+	tb.Helper()
+	archives, err := filepath.Glob(pattern)
+	if err != nil || len(archives) == 0 {
+		tb.Fatalf("no archive matches %s: %v", pattern, err)
+	}
+	to := tb.TempDir()
+	for _, path := range archives {
+		archive, err := zip.OpenReader(path)
+		if err == nil {
+			folder := filepath.Join(to, strings.TrimSuffix(filepath.Base(path), ".zip"))
+			err = errors.Join(os.CopyFS(folder, archive), archive.Close())
+		}
+		if err != nil {
+			tb.Fatalf("unpack %s: %v", path, err)
+		}
 	}
 	return to
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"gossiprpc/harness/internal/replay"
+	"gossiprpc/internal/testfile"
 )
 
 // situation is a script, and what the page must say just after the last event e for which a condition is true.
@@ -123,7 +124,7 @@ func callsEndAtTheCut(ctx context.Context, t *testing.T, _ *simulated) {
 
 // releasedRunsOpen shows the first verdict in the stored runs of all releases.
 func releasedRunsOpen(ctx context.Context, t *testing.T, _ *simulated) {
-	runs, err := filepath.Glob("../../internal/replay/testdata/*/*/records")
+	runs, err := filepath.Glob(testfile.Unzip(t, "../../internal/replay/testdata/*.zip") + "/*/*/records")
 	if err != nil || len(runs) == 0 {
 		t.Fatalf("stored runs: %v, %v", runs, err)
 	}

@@ -1,25 +1,24 @@
 package replay
 
 import (
-	"os"
 	"path/filepath"
 	"testing"
 	"time"
 
 	"gossiprpc/internal/recording"
+	"gossiprpc/internal/testfile"
 	"gossiprpc/internal/viewer"
 )
 
 // TestOneClock notes that a node's clock was behind, and expects the node's start so much later.
 func TestOneClock(t *testing.T) {
-	folder := t.TempDir()
+	folder := filepath.Join(testfile.Unzip(t, "testdata/feff13d.zip"), "feff13d", "single-brr-4")
 	check := func(err error) {
 		t.Helper()
 		if err != nil {
 			t.Fatal(err)
 		}
 	}
-	check(os.CopyFS(folder, os.DirFS("testdata/feff13d/single-brr-4")))
 	starts := func() map[string]time.Duration {
 		all := map[string]time.Duration{}
 		r, err := Open(folder)

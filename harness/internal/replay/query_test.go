@@ -269,7 +269,7 @@ func TestWhyOfASingleRecord(t *testing.T) {
 		t.Errorf("under other rules printed\n%s, want\n%s", got, monitor)
 	}
 	// An earlier version of the format has no verdicts.
-	earlier := bare(t, otherRules(t, filepath.Join(stored, "single-rr-8")), "monitor-1.rec")
+	earlier := bare(t, otherRules(t, storedRun(t, beforeStories+"single-rr-8")), "monitor-1.rec")
 	text := testfile.Read(t, earlier)
 	text[len("gossiprc")] = 4
 	write(t, filepath.Dir(earlier), "monitor-1.rec", string(text))

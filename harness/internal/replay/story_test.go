@@ -26,8 +26,8 @@ import (
 	"gossiprpc/internal/viewer"
 )
 
-// stored has runs of an older version that did not write stories.
-const stored = "testdata/feff13d"
+// beforeStories is an older version, which did not write stories.
+const beforeStories = "feff13d/"
 
 // otherRules copies a run and replaces the recorded effects. The copy looks like a run under other
 // rules.
@@ -101,7 +101,7 @@ func TestRunsOfOtherRules(t *testing.T) {
 	datadriven.RunTest(t, "testdata/other-rules.txt", func(t *testing.T, d *datadriven.TestData) string {
 		name := d.CmdArgs[0].Key
 		if runs[name] == "" {
-			runs[name] = otherRules(t, filepath.Join(stored, name))
+			runs[name] = otherRules(t, storedRun(t, beforeStories+name))
 		}
 		d.CmdArgs = d.CmdArgs[1:]
 		var out bytes.Buffer
@@ -124,7 +124,7 @@ func TestStoredRunsOpen(t *testing.T) {
 		{"revive-scrr-5", "node5", "35\\.[02]", "node2, heartbeat 20", 4, "nobody"},
 		{"single-brr-4", "node4", "5\\.[789]", "node[23], heartbeat 19", 3, "node4"},
 	} {
-		run := filepath.Join(stored, c.run)
+		run := storedRun(t, beforeStories+c.run)
 		printed := why(t, run, c.victim)
 		for _, want := range []string{
 			"declared failed at " + c.verdict, "it was killed at ", "the last observer to hear of it was " + c.word,

@@ -90,7 +90,7 @@ func TestExportedPageHoldsTheWholeRun(t *testing.T) {
 
 // TestExportOfAnOlderRun exports a run that was recorded by an older version.
 func TestExportOfAnOlderRun(t *testing.T) {
-	folder := testfile.Copy(t, "../../replay/testdata/feff13d/single-rr-8")
+	folder := filepath.Join(testfile.Unzip(t, "../../replay/testdata/feff13d.zip"), "feff13d", "single-rr-8")
 	path, err := Export(t.Context(), folder)
 	if err != nil {
 		t.Fatal(err)
