@@ -368,8 +368,8 @@ func TestNodeSaysWhatItAwaits(t *testing.T) {
 		client := xmlrpctest.NewClient(t, clientOptions())
 		says := func(of running, want string) func() bool {
 			return func() bool {
-				what, err := wire.Node{Client: client, HostPort: string(of.address)}.Awaits(t.Context())
-				return err == nil && what == want
+				what, err := client.Call(t.Context(), string(of.address), "getAwaits")
+				return err == nil && what.Kind == xmlrpc.String && what.Str == want
 			}
 		}
 		eventually(t, "node1 waits for the provider", says(n1, "it has not joined the provider yet"))

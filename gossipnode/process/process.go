@@ -57,10 +57,9 @@ type Config struct {
 	Console bool `json:"console"`
 	// Talk makes the node print what happens, for people at the terminal.
 	Talk bool `json:"talk"`
-	// SeedNews changes two messages of Talk. The node prints "joined" when it knows its first peer, rather than when
-	// the provider answers. It also says why it has not joined. The field exists so that older flight
-	// records, which lack it, replay unchanged.
-	SeedNews bool `json:"seed_news,omitempty"`
+	// WarnIgnored makes the node log a warning if a seed answers, but does not call back. Flight records have it under
+	// an older name.
+	WarnIgnored bool `json:"seed_news,omitempty"`
 	// Random seeds the random choice of targets and of retry delays.
 	Random uint64 `json:"random"`
 	// RunSeed is the random seed of the whole run, if that differs from Random. Error messages quote it, so that the

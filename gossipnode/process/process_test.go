@@ -412,7 +412,7 @@ func TestConsole(t *testing.T) {
 func TestConfigKeepsThroughJSON(t *testing.T) {
 	c := process.Config{
 		Self: self, Seed: peer, Monitor: monitor, Provider: provider, Timing: protocol.DefaultTiming().Scaled(5),
-		Aligned: true, Freshness: protocol.Emission, Connect: true, Console: true, SeedNews: true, Random: 1 << 63,
+		Aligned: true, Freshness: protocol.Emission, Connect: true, Console: true, WarnIgnored: true, Random: 1 << 63,
 	}
 	text, err := json.Marshal(c)
 	if err != nil {

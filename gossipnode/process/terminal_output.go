@@ -54,7 +54,7 @@ func (p *Machine) sayKnown() {
 		return
 	}
 	joined := ""
-	if p.printed.known == 0 && p.config.SeedNews {
+	if p.printed.known == 0 {
 		joined = "joined: "
 	}
 	p.printed.known, p.printed.knownAt = known, p.now
@@ -68,7 +68,7 @@ func (p *Machine) sayKnown() {
 // saySeed prints, once for each [clarity], that the seed cannot be reached, if no peer has answered a call yet. The node
 // goes on trying the seed and the provider's other nodes.
 func (p *Machine) saySeed(peer gossip.Address, err *machine.CallError) {
-	if peer != p.config.Seed || p.answered || p.printed.noSeed >= clarityOf(err.Text) || !p.config.SeedNews {
+	if peer != p.config.Seed || p.answered || p.printed.noSeed >= clarityOf(err.Text) {
 		return
 	}
 	p.printed.noSeed = clarityOf(err.Text)
@@ -82,7 +82,7 @@ func (p *Machine) saySeed(peer gossip.Address, err *machine.CallError) {
 
 // sayOwnCall prints once that a node without peers has received its own call.
 func (p *Machine) sayOwnCall(from gossip.Address) {
-	if from == p.config.Self && p.node.Known() == 0 && !p.printed.ownCall && p.config.SeedNews {
+	if from == p.config.Self && p.node.Known() == 0 && !p.printed.ownCall {
 		p.printed.ownCall = true
 		p.say("has not joined yet: a seed leads to this node itself, waiting for others")
 	}
@@ -91,7 +91,7 @@ func (p *Machine) sayOwnCall(from gossip.Address) {
 // warnIfIgnored warns once if a seed has answered the node, but has not called back for T_fail.
 func (p *Machine) warnIfIgnored() {
 	switch s := &p.printed; {
-	case s.ignored || !p.config.SeedNews || p.node == nil || p.library.refusal != "":
+	case s.ignored || !p.config.WarnIgnored || p.node == nil || p.library.refusal != "":
 	case !p.ignored():
 		s.ignoredSince = time.Time{}
 	case s.ignoredSince.IsZero():

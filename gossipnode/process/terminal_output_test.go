@@ -36,8 +36,8 @@ func TestANodeTellsPeopleWhatHappens(t *testing.T) {
 	r.pass(12 * time.Second)
 	r.hear(peer)
 	want := "waits for the provider at provider-node:9000\n" +
-		"joined: node1:5000 runs rr\n" +
-		"knows 1 other\n" +
+		"node1:5000 runs rr\n" +
+		"joined: knows 1 other\n" +
 		"suspects node2:5000: silent for 10s\n" +
 		"clears node2:5000: heard of again\n"
 	if got := r.printed(); got != want {
@@ -59,7 +59,7 @@ func TestANodeWithPhiNamesNoTime(t *testing.T) {
 
 // A node says that it has joined once it knows a peer. If its seed cannot be reached, it says so once.
 func TestANodeWithoutItsSeedHasNotJoined(t *testing.T) {
-	r := joined(t, func(c *process.Config) { c.Talk, c.SeedNews = true, true })
+	r := joined(t, talks)
 	for range 5 {
 		syn := await[machine.Message](r)
 		r.step(machine.Ended{ID: syn.ID, Error: &machine.CallError{
@@ -111,8 +111,8 @@ func TestSwappedServersAreNamed(t *testing.T) {
 // A node that gossips only after connect says so, for people who run it as a service.
 func TestANodeSaysThatItWaitsForConnect(t *testing.T) {
 	for connect, want := range map[bool]string{
-		false: "joined: node1:5000 runs rr\ndoes not gossip yet: type connect, or start the node with --connect\n",
-		true:  "joined: node1:5000 runs rr\n",
+		false: "node1:5000 runs rr\ndoes not gossip yet: type connect, or start the node with --connect\n",
+		true:  "node1:5000 runs rr\n",
 	} {
 		r := joined(t, func(c *process.Config) { c.Talk, c.Connect = true, connect })
 		if got := r.printed(); got != want {
@@ -156,7 +156,7 @@ func TestACrowdIsToldOfOnceInAnInterval(t *testing.T) {
 // Messages for people begin on a new line, not behind the prompt.
 func TestWhatIsToldBeginsALine(t *testing.T) {
 	r := joined(t, func(c *process.Config) { c.Talk, c.Console = true, true })
-	if got := r.printed(); !strings.HasSuffix(got, "3.collect\njoined: node1:5000 runs rr\n") {
+	if got := r.printed(); !strings.HasSuffix(got, "3.collect\nnode1:5000 runs rr\n") {
 		t.Errorf("printed %q", got)
 	}
 	r.out = nil
@@ -165,7 +165,7 @@ func TestWhatIsToldBeginsALine(t *testing.T) {
 	r.pass(3 * time.Second)
 	r.hear("node3:5000")
 	if got := r.printed(); strings.HasPrefix(got, "\n") ||
-		!strings.HasSuffix(got, "3.collect\nknows 1 other\nknows 2 others\n") {
+		!strings.HasSuffix(got, "3.collect\njoined: knows 1 other\nknows 2 others\n") {
 		t.Errorf("printed %q", got)
 	}
 	// The newline of a typed line has ended the prompt.
@@ -181,7 +181,7 @@ func TestWhatIsToldBeginsALine(t *testing.T) {
 // A peer may call the node before the node's own call to its seed fails.
 func TestANodeThatHasJoinedDoesNotDenyIt(t *testing.T) {
 	for _, caller := range []gossip.Address{peer, "node3:5000"} {
-		r := joined(t, func(c *process.Config) { c.Talk, c.SeedNews = true, true })
+		r := joined(t, talks)
 		syn := await[machine.Message](r)
 		r.hear(caller)
 		r.step(machine.Ended{ID: syn.ID, Error: &machine.CallError{Text: "no such host"}})
@@ -202,7 +202,7 @@ func TestATimeoutHidesNoLaterError(t *testing.T) {
 		{[]string{late, refused, unknown}, []string{late, refused}},
 		{[]string{unknown, late}, []string{unknown}},
 	} {
-		r := joined(t, func(c *process.Config) { c.Talk, c.SeedNews = true, true })
+		r := joined(t, talks)
 		r.pass(12 * time.Second)
 		for _, why := range c.errors {
 			r.step(machine.Ended{ID: await[machine.Message](r).ID, Error: &machine.CallError{Text: "call node2:5000: " + why}})

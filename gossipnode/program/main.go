@@ -154,7 +154,7 @@ func (s settings) run(ctx context.Context, stdin io.Reader, stdout, stderr io.Wr
 		Agree: s.Agree, Protocol: strings.ToLower(s.Protocol), Seeds: seeds, Set: s.Set,
 		Self: p.Self, Seed: seed, Monitor: monitor, Provider: provider, ClusterID: p.Gate.ClusterID(),
 		Timing: timing, Aligned: s.Align, Freshness: s.Freshness, Detector: suspicion,
-		Connect: s.Connect || !console, Console: console, Talk: !s.Quiet, SeedNews: true, Random: *random,
+		Connect: s.Connect || !console, Console: console, Talk: !s.Quiet, WarnIgnored: true, Random: *random,
 		Process: command.ProcessName(), Stall: s.Stall, Outage: s.Outage, Recover: s.Recover, Quorum: s.Quorum,
 	}
 	if p.Record, err = s.NewRecording(recording.Node, p.Self, node); err != nil {

@@ -157,9 +157,6 @@ func TestQueriesFallBackForAnyServer(t *testing.T) {
 	for name, fault := range unknownMethod {
 		c, to, _ := foreignServer(t, "", withFault(fault))
 		n := Node{Client: c, HostPort: to}
-		if _, err := n.Awaits(t.Context()); !errors.Is(err, ErrCannotTell) {
-			t.Errorf("%s, %s: %v", name, getAwaits, err)
-		}
 		_, err := n.MetaValues(t.Context(), nil) // falls back to getMeta
 		if err := errors.Join(err, n.ChangeMeta(t.Context(), MetaChange{To: gossip.Address(to)})); err != nil {
 			t.Errorf("%s: %v", name, err)

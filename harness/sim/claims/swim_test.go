@@ -7,23 +7,9 @@ import (
 	"time"
 
 	"gossiprpc/gossipnode/swim"
-	"gossiprpc/harness/sim"
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/needs"
 )
-
-func groupOf(t *testing.T, nodes int, seed uint64, lifeguard bool, hooks sim.GroupHooks) *sim.Group {
-	t.Helper()
-	s := swim.DefaultConfig("", nil)
-	s.Lifeguard = lifeguard
-	g, err := sim.NewGroup(sim.GroupConfig{
-		Swim: s, Nodes: nodes, Seed: seed, Delay: sim.DefaultDelay(), Together: true,
-	}, hooks)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return g
-}
 
 // TestSwimFirstDetection checks how many periods pass until the first member notices a death: e/(e-1) on
 // average (SWIM, 3.1). The death comes just before a period, and the paper counts whole ones.
@@ -34,15 +20,14 @@ func TestSwimFirstDetection(t *testing.T) {
 	for seed := range uint64(runs) {
 		const calm = 2 * time.Second
 		first := time.Duration(0)
-		g := groupOf(t, 48, seed, false, sim.GroupHooks{
-			Changed: func(at time.Duration, _, _ gossip.Address, now swim.Status) {
-				if now == swim.Suspect && first == 0 {
-					first = at
-				}
-			},
-		})
+		g := groupOf(t, 48, seed, false)
+		g.changed = func(_ gossip.Address, now swim.Status) {
+			if now == swim.Suspect && first == 0 {
+				first = g.Elapsed()
+			}
+		}
 		g.Run(calm - time.Nanosecond)
-		g.Kill("node7:5000")
+		g.Kill("node7")
 		for first == 0 {
 			g.Run(time.Second)
 		}
@@ -60,7 +45,8 @@ func TestSwimFirstDetection(t *testing.T) {
 func TestSwimLoad(t *testing.T) {
 	for _, n := range []int{8, 32, 128} {
 		sent := 0
-		g := groupOf(t, n, 1, true, sim.GroupHooks{Sent: func(_, _ gossip.Address, _ swim.Message) { sent++ }})
+		g := groupOf(t, n, 1, true)
+		g.sent = func(_, _ gossip.Address, _ swim.Message) { sent++ }
 		const periods = 20
 		g.Run(periods*time.Second - time.Nanosecond)
 		if load := float64(sent) / float64(n*periods); load != 2 {
@@ -73,13 +59,13 @@ func TestSwimLoad(t *testing.T) {
 func TestSwimCompleteness(t *testing.T) {
 	const n = 16
 	last, longest := map[[2]gossip.Address]time.Duration{}, time.Duration(0)
-	var g *sim.Group
-	g = groupOf(t, n, 1, true, sim.GroupHooks{Sent: func(from, to gossip.Address, m swim.Message) {
+	g := groupOf(t, n, 1, true)
+	g.sent = func(from, to gossip.Address, m swim.Message) {
 		if pair := [2]gossip.Address{from, to}; m.Type == swim.Ping {
 			longest = max(longest, g.Elapsed()-last[pair])
 			last[pair] = g.Elapsed()
 		}
-	}})
+	}
 	g.Run(10 * time.Minute)
 	if len(last) != n*(n-1) || longest > (2*n-1)*time.Second {
 		t.Errorf("%d pairs, the longest gap was %v; want %d and at most %v", len(last), longest, n*(n-1), (2*n-1)*time.Second)
@@ -94,16 +80,15 @@ func falseDeaths(t *testing.T, lifeguard bool) int {
 	stopped := []gossip.Address{"node1:5000", "node2:5000", "node3:5000", "node4:5000"}
 	wrong := 0
 	for seed := range uint64(2) {
-		g := groupOf(t, 32, seed, lifeguard, sim.GroupHooks{
-			Changed: func(_ time.Duration, _, about gossip.Address, now swim.Status) {
-				if now == swim.Dead && !slices.Contains(stopped, about) {
-					wrong++
-				}
-			},
-		})
+		g := groupOf(t, 32, seed, lifeguard)
+		g.changed = func(about gossip.Address, now swim.Status) {
+			if now == swim.Dead && !slices.Contains(stopped, about) {
+				wrong++
+			}
+		}
 		for i, a := range stopped {
 			for at := time.Duration(i) * 3 * time.Second; at < 10*time.Minute; at += 11 * time.Second {
-				g.At(at, func() { g.Choke(a, 10*time.Second) })
+				g.At(at, func() { g.choke(a, 10*time.Second) })
 			}
 		}
 		g.Run(10 * time.Minute)

@@ -330,7 +330,7 @@ func TestKey(t *testing.T) {
 		client, err := live.NewClient(admission.Settings{Secret: secret}, nil)
 		if err == nil {
 			defer client.Close()
-			_, err = wire.Node{Client: client, HostPort: string(session.Cluster().Address("node3"))}.Awaits(t.Context())
+			_, err = live.Awaits(t.Context(), wire.Node{Client: client, HostPort: string(session.Cluster().Address("node3"))})
 		}
 		return err == nil
 	}
