@@ -1,6 +1,6 @@
 // Package chaos runs plans in virtual time and judges them.
 //
-// A [Plan] is a cluster and a list of lines of the scenario language. The packages chaos and small choose the lines,
+// A [Plan] is a cluster and a list of lines of the scenario language. The packages hunt and small choose the lines,
 // a [Player] runs them, and [Search] does so for many plans. After every event, verdicts and results are compared
 // with the processes that really run, never with what the monitor was told: see ground_truth.go. The file excuse.go
 // lists what may excuse a wrong verdict.
