@@ -152,7 +152,7 @@ func Settings(out io.Writer) error {
 	fmt.Fprint(screen, "Set in the environment, as in SPEED=5 go tool mage demo.\n")
 	settings.List(screen)
 	_, err := fmt.Fprint(screen, "\nFractions may be written as 0.1 or 10%.\n"+
-		"A default such as \"1; 5 for soak\" means 5 for soak, and 1 for the others.\n"+
+		"A default such as \"1; 5 for dev soak\" means 5 for that target, and 1 for the others.\n"+
 		"A target that starts a cluster prints a note if you set one that it ignores.\n"+
 		"The commands of gossiprpc, such as compare, measure and check, read the same variables.\n"+
 		"compare, advise and lab have further defaults of their own: see their --help-all.\n")

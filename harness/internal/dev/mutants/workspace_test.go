@@ -12,7 +12,7 @@ import (
 // Tests of the harness read settings from the environment, and would fail with or without a mutant.
 func TestTheTargetsSettingsReachNoTest(t *testing.T) {
 	needs.Program(t, "env")
-	target, _ := targets.Named("mutants")
+	target, _ := targets.Named("dev mutants")
 	for name := range strings.FieldsSeq(target.Variables) {
 		t.Setenv(name, "for-the-target")
 	}

@@ -26,7 +26,7 @@ var devTools = []devTool{
 		return command(c, c.out, nil, "go", "run", "./harness/internal/dev/pictures/take")
 	}},
 	{"mutants", "reports the listed bugs that no test catches", func(c mageTargetInput) error {
-		return c.run("mutants", mutants.TryListed)
+		return c.run("dev mutants", mutants.TryListed)
 	}},
 	{"publish:module ADDRESS", "makes the module installable from a repository", func(c mageTargetInput) error {
 		return publish.Module(c, c.out, ".", c.args[0])

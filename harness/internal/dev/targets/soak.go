@@ -23,7 +23,7 @@ const soakInTests = 75 * time.Second
 
 // runSoak runs a cluster of real processes with random faults and a liar.
 func runSoak(ctx context.Context, out io.Writer, in settings.Input, duration string) error {
-	v, err := in.Plan("soak")
+	v, err := in.Plan("dev soak")
 	if err != nil {
 		return err
 	}

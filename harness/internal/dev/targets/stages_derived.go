@@ -182,7 +182,7 @@ func (c allChecks) mutantStages() (stages []stage) {
 		in := settings.Input{}.With("MUTANTS", exactly(names...)).With("SEEDS", "1-200")
 		stages = append(stages, stage{
 			partName("mutants", i, len(parts)), fmt.Sprintf("%d mutants", len(names)),
-			func(ctx context.Context) error { return in.Run(ctx, c.out, "mutants", mutants.TryListed) },
+			func(ctx context.Context) error { return in.Run(ctx, c.out, "dev mutants", mutants.TryListed) },
 		})
 	}
 	return stages

@@ -146,8 +146,8 @@ var all = map[string]Target{
 
 	"chaos":       {Flags: "SEED SEEDS MONITOR" + searchFlags, Detectors: Simulated},
 	"chaos small": {Flags: "SMALL_SIZES STEPS SEED" + searchFlags, Defaults: "SEED=1", Detectors: Simulated},
-	"mutants":     {Variables: "MUTANTS SEED SEEDS", Defaults: "SEEDS=1-2000"},
-	"soak": {
+	"dev mutants": {Variables: "MUTANTS SEED SEEDS", Defaults: "SEEDS=1-2000"},
+	"dev soak": {
 		Flags: "FRESHNESS SPEED", Variables: "PROTOCOL NODES SEED RUNS BACKEND", Defaults: "SPEED=5",
 		Detectors: GossipOnly,
 	},
