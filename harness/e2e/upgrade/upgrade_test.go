@@ -17,7 +17,7 @@ import (
 	"gossiprpc/internal/recording"
 )
 
-const previousRelease, previousCommit = "1.2.0", "73b21a4a"
+const previousRelease, previousCommit = "1.3.0", "1f14f885"
 
 // oneWay starts each process once more, and so changes its release. The crash finds two nodes of each release.
 const oneWay = `
@@ -57,7 +57,11 @@ func TestRollingUpgradeAndRollback(t *testing.T) {
 				log, err := os.ReadFile(filepath.Join(out.Folder, "log.txt"))
 				t.Fatalf("%s: %v\n%s%v", out.Verdict, out.Reasons, log, err)
 			}
-			wantReleases(t, out.Folder)
+			processes := strings.Fields("node1 node2 node3 node4 node5")
+			if detector == "brr" || detector == "brr+agree" {
+				processes = append(processes, harness.Monitor, harness.Provider)
+			}
+			wantReleases(t, out.Folder, processes)
 		})
 	}
 }
@@ -92,12 +96,12 @@ func changingPrograms(t *testing.T) string {
 	return changing
 }
 
-// wantReleases checks that each node has run the previous release, this one, and the previous one again.
-func wantReleases(t *testing.T, folder string) {
+// wantReleases checks that each process has run the previous release, this one, and the previous one again.
+func wantReleases(t *testing.T, folder string, processes []string) {
 	t.Helper()
-	for node := 1; node <= 5; node++ {
+	for _, name := range processes {
 		for i, want := range []string{previousRelease, buildinfo.Release, previousRelease} {
-			file, err := os.Open(harness.ClusterSpec{Dir: folder}.RecordFile(fmt.Sprint("node", node), i+1))
+			file, err := os.Open(harness.ClusterSpec{Dir: folder}.RecordFile(name, i+1))
 			if err != nil {
 				t.Fatal(err)
 			}
