@@ -41,7 +41,20 @@ func watch(ctx context.Context, o Options, b harness.Backend, spec protocol.Spec
 	}
 	report.Verdict, report.Reasons = w.judge(w.run(ctx, spec.Name))
 	report.Cases, report.Folder = w.cases, s.Folder()
+	s.Judge(report.asError()) // for verdict.json
 	return report, s.Close()
+}
+
+// asError returns the error for which a session gets the report's verdict, or nil for a pass.
+func (r Report) asError() error {
+	if r.Verdict == harness.Pass {
+		return nil
+	}
+	err := errors.New(strings.Join(r.Reasons, "; "))
+	if r.Verdict == harness.Fail {
+		return harness.Unmet(err)
+	}
+	return err
 }
 
 // pythonMonitorDriver runs the test cases with a Python monitor, which writes no results that a script could read.
