@@ -23,8 +23,8 @@ import (
 	"gossiprpc/internal/needs"
 )
 
-// TestApplyHasACaseForEachEffect does what the compiler cannot, because a [protocol.Effect] may have any type. It compares
-// the types that the source passes to emit or Emit with the cases of Machine.apply.
+// TestApplyHasACaseForEachEffect does what the compiler cannot, because a [protocol.Effect] may have any type.
+// It compares the types that the source passes to emit or Emit with the cases of Machine.apply.
 func TestApplyHasACaseForEachEffect(t *testing.T) {
 	effect := reflect.TypeFor[protocol.Effect]()
 	isEffect := func(typ types.Type) bool { return typ.String() == effect.PkgPath()+"."+effect.Name() }
@@ -33,8 +33,8 @@ func TestApplyHasACaseForEachEffect(t *testing.T) {
 		switch n := n.(type) {
 		case *ast.CallExpr:
 			method, ok := n.Fun.(*ast.SelectorExpr)
-			if ok && strings.EqualFold(method.Sel.Name, "emit") &&
-				isEffect(info.TypeOf(method).(*types.Signature).Params().At(0).Type()) && !isEffect(info.TypeOf(n.Args[0])) {
+			if ok && strings.EqualFold(method.Sel.Name, "emit") && !isEffect(info.TypeOf(n.Args[0])) &&
+				isEffect(info.TypeOf(method).(*types.Signature).Params().At(0).Type()) {
 				emitted[info.TypeOf(n.Args[0]).String()] = true
 			}
 		case *ast.FuncDecl:

@@ -18,7 +18,8 @@ func TestNodeAnswersGetAwaits(t *testing.T) {
 	hostport, c := serve(t, NodeMethods(s))
 	for _, want := range []string{"", "a handshake with <node7>:5000 is due"} {
 		s.awaits = want
-		if got, err := ask(t.Context(), c, hostport, getAwaits, "what it awaits", reader.text); err != nil || got != want {
+		got, err := ask(t.Context(), c, hostport, getAwaits, "what it awaits", reader.text)
+		if err != nil || got != want {
 			t.Errorf("awaits %q, %v, want %q", got, err, want)
 		}
 	}

@@ -330,7 +330,8 @@ func TestKey(t *testing.T) {
 		client, err := live.NewClient(admission.Settings{Secret: secret}, nil)
 		if err == nil {
 			defer client.Close()
-			_, err = live.Awaits(t.Context(), wire.Node{Client: client, HostPort: string(session.Cluster().Address("node3"))})
+			node := wire.Node{Client: client, HostPort: string(session.Cluster().Address("node3"))}
+			_, err = live.Awaits(t.Context(), node)
 		}
 		return err == nil
 	}
