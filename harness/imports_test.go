@@ -41,10 +41,12 @@ var pure = strings.Fields(`internal/consensus internal/gossip internal/machine i
 	gossipnode/door/textbook gossipnode/process gossipnode/protocol gossipnode/swim monitor/core
 	gossipnode/catalog gossipnode/internal/adapters gossipnode/internal/voting
 	monitor/feed monitor/testcase provider/registry harness/internal/grading/check/judge harness/internal/script/rules
-	harness/internal/script/scriptgen harness/internal/replay/story harness/internal/script/timeline harness/internal/replay/webfeed`)
+	harness/internal/script/scriptgen harness/internal/replay/story harness/internal/script/timeline harness/internal/replay/webfeed
+	harness/internal/plan`)
 
 // besidePure has the other packages that a pure one may import, for their types or for one pure function.
-var besidePure = strings.Fields("harness internal/panics internal/viewer internal/xmlrpc golang.org/x/text")
+var besidePure = strings.Fields(`harness internal/panics internal/viewer internal/xmlrpc golang.org/x/text
+	harness/internal/detectors harness/internal/script/syntax`)
 
 // module is not a constant, because publishing renames it.
 var module = path.Dir(reflect.TypeFor[listed]().PkgPath())

@@ -36,12 +36,12 @@ func (c *ruleChecker) check(text []byte, complete bool) (checks []RuleCheck) {
 	}
 	spec := c.setup.spec
 	spec.Nodes = c.timeline.Size()
-	results, unrecorded, err := audit.Run{Spec: spec, Names: c.names.byAddress, Began: c.log.began}.Check()
+	results, unrecorded, err := audit.Run{Spec: spec.ClusterSpec, Names: c.names.byAddress, Began: c.log.began}.Check()
 	if err != nil {
 		results = rules.Skipped(c.setup.spec.Protocol.Name, err.Error())
 		switch {
 		case c.setup.options.Unrecorded || !complete && errors.Is(err, audit.ErrUnrecorded):
-		case c.setup.chosen.Foreign():
+		case c.setup.spec.Program.Foreign():
 			c.log.say("the rules are not checked: they do not apply to other systems")
 		case errors.Is(err, audit.ErrOtherVersion) && c.setup.options.Backend.Name() == "sim": // so the version is the same
 			c.findings.doubt("the rules are not checked, because a replay of the run gives other results: " +

@@ -31,7 +31,7 @@
 // The type run (run.go) only connects these parts. The files of each part share a prefix:
 //
 //	script_*   check the script before the run, and pass its lines to testscript
-//	setup*     turn the options and the cluster line into a description of the cluster
+//	setup*     pass the options and the cluster line to harness/internal/plan, which resolves them
 //	command*   act on the cluster, and add actions to the timeline
 //	poll*      let time pass, ask the cluster, and add observations to the timeline
 //	check*     judge the timeline, with one checker each for verdicts, test cases, joining and so on

@@ -11,6 +11,7 @@ import (
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/detectors"
+	"gossiprpc/harness/internal/plan"
 	"gossiprpc/harness/internal/script/syntax"
 )
 
@@ -46,10 +47,10 @@ type Options struct {
 	// Variables are more variables for the script, by their names. Optional.
 	Variables map[string]string
 	// Varied lets the cluster line have options that this detector does not use, because other runs of the command
-	// have other detectors. The caller checks them with [Rehearsal.CheckOption].
+	// have other detectors. The caller checks them with [plan.Cluster.CheckLine].
 	Varied bool
-	// Adjust changes the cluster that the script's cluster line describes. Optional.
-	Adjust func(*harness.ClusterSpec)
+	// Overrides has the settings that win over the script's cluster line. The line wins over all other fields.
+	Overrides plan.Layer
 	// Name is the name of a [Session], which becomes part of its folder's name.
 	// The default is "lab".
 	Name string
@@ -86,6 +87,14 @@ func (o Options) Validate() error {
 		return errors.New("no progress")
 	}
 	return nil
+}
+
+// Values returns the settings that a script's cluster line may override.
+func (o Options) Values() plan.Values {
+	return plan.Values{
+		Nodes: o.Nodes, Speed: o.Speed, Seed: o.Seed, Key: o.Key, Timing: o.Timing, Voting: o.Voting, Aligned: true,
+		Freshness: o.Freshness, Detector: o.Detector, Vote: o.Agree, Monitored: !o.Alone,
+	}
 }
 
 // Begin says when a test case may begin. Scripts use it as $BEGIN.

@@ -103,7 +103,7 @@ func (w eventWriter) clusterDetail() map[string]any {
 	}
 	spec := w.setup.spec
 	detail := map[string]any{
-		"nodes": spec.Nodes, "protocol": w.setup.protocolName(), "timing": spec.Timing, "aligned": spec.Aligned,
+		"nodes": spec.Nodes, "protocol": w.setup.spec.Program.Label(), "timing": spec.Timing, "aligned": spec.Aligned,
 		"freshness": spec.Freshness.String(), "seed": spec.Seed, "backend": w.setup.options.Backend.Name(),
 		"began": w.log.began, "addresses": addresses, "judge": w.setup.judgeName(),
 	}

@@ -179,7 +179,7 @@ func (s *statusReporter) sayChange(node, text string) {
 		return
 	}
 	if len(s.printed) == 0 && !s.setup.foreign() {
-		s.log.say("the rule: nodes suspect a peer %s", reason(s.setup.spec))
+		s.log.say("the rule: nodes suspect a peer %s", reason(s.setup.spec.ClusterSpec))
 	}
 	s.printed[node] = text
 	s.log.say("%s", text)

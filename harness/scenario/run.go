@@ -122,7 +122,7 @@ func (r *run) startCluster(l line) error {
 		return errors.New("this line changes the value of [monitor], which is used above it or on it; " +
 			"write that condition only below the cluster line")
 	}
-	spec, backend := r.setup.spec, r.setup.options.Backend
+	spec, backend := r.setup.spec.ClusterSpec, r.setup.options.Backend
 	if err := r.findings.examine(r.ctx, spec); err != nil {
 		return err
 	}

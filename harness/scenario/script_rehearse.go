@@ -13,6 +13,7 @@ import (
 	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/detectorcheck"
+	"gossiprpc/harness/internal/plan"
 	"gossiprpc/harness/internal/script/syntax"
 	"gossiprpc/harness/internal/script/timeline"
 	"gossiprpc/harness/sim"
@@ -20,17 +21,9 @@ import (
 
 // Rehearsal is what a script would do with some options.
 type Rehearsal struct {
-	Cluster harness.ClusterSpec // as it starts, before the script adds nodes
-	Lines   []string            // the other lines that would run, and the script's files, with their variables expanded
-
-	setup *setup
+	Cluster plan.Cluster // as it starts, before the script adds nodes
+	Lines   []string     // the other lines that would run, and the script's files, with their variables expanded
 }
-
-// CheckOption returns an error if neither the detector nor the script uses an option of the cluster line.
-func (r Rehearsal) CheckOption(option string) error { return r.setup.checkOption(option) }
-
-// UsesGossip reports whether the detector or the script uses the cluster's gossip interval.
-func (r Rehearsal) UsesGossip() bool { return r.setup == nil || !r.setup.ignoresGossip(r.Cluster) }
 
 // Rehearse returns the first error in a script's arguments, such as a duration without a unit or a node that the
 // cluster lacks. It runs the commands on a simulated cluster and skips all waits, so it is quick. It runs no programs.
@@ -39,7 +32,6 @@ func Rehearse(ctx context.Context, o Options, file string, text []byte) (_ Rehea
 	if err != nil {
 		return Rehearsal{}, err
 	}
-	o = o.withJudgeOf(script)
 	if err := o.checkLines(file, script); err != nil {
 		return Rehearsal{}, err
 	}
@@ -55,7 +47,6 @@ func Rehearse(ctx context.Context, o Options, file string, text []byte) (_ Rehea
 	b := &rehearsalBackend{Backend: o.Backend, real: o}
 	o.Backend, o.Progress = b, Silent{}
 	b.run = newRun(ctx, o, f, script)
-	b.setup = b.run.setup
 	err = errors.Join(b.runScript(file, script), b.run.close(), f.close())
 	if err == nil && b.run.cluster == nil {
 		err = fmt.Errorf("%s: the script starts no cluster on %s, want a line such as: cluster 8 rr", file, b.Name())
@@ -148,7 +139,7 @@ func (b *rehearsalBackend) execute(name string, neg bool, args []string) error {
 		return syntax.CheckEngineCommand(name, args)
 	}
 	if b.run.cluster != nil && !neg && syntax.Check(name, args) == nil { // else the run's own code reports the mistake
-		if err := b.real.checkBackend(line{name, args}, b.Cluster); err != nil {
+		if err := b.real.checkBackend(line{name, args}, b.Cluster.ClusterSpec); err != nil {
 			return err
 		}
 		if name == syntax.Repeat || name == syntax.Rollout {

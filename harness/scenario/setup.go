@@ -10,7 +10,7 @@ import (
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 	"gossiprpc/harness/history"
-	"gossiprpc/harness/internal/detectors"
+	"gossiprpc/harness/internal/plan"
 	"gossiprpc/harness/internal/script/syntax"
 )
 
@@ -22,10 +22,8 @@ type setup struct {
 	// machines is the argument of a machines command before the cluster line, or 0.
 	machines int
 
-	// The fields chosen and spec come from the script's "cluster" command. spec.Nodes does not count nodes added
-	// later.
-	chosen detectors.Detector
-	spec   harness.ClusterSpec
+	// spec comes from the script's "cluster" command. spec.Nodes does not count nodes added later.
+	spec plan.Cluster
 	// pythonNodes is the number of nodes that the backend has started as Python programs.
 	pythonNodes int
 }
@@ -51,18 +49,10 @@ func (p *setup) title() string {
 		title, _ := foreign.System()
 		return title
 	}
-	if p.chosen.Foreign() {
-		return p.chosen.Label()
+	if p.spec.Program.Foreign() {
+		return p.spec.Program.Label()
 	}
 	return p.spec.Protocol.Title
-}
-
-// protocolName returns the name of the protocol, or of the other system that the nodes run.
-func (p *setup) protocolName() string {
-	if p.chosen.Foreign() {
-		return p.chosen.Label()
-	}
-	return p.spec.Protocol.Name
 }
 
 // judge names who declares nodes dead: the monitor, or the nodes themselves if there is none.
@@ -102,7 +92,7 @@ func (p *setup) unusual() string {
 	}
 	t, usual := p.spec.Timing.Scaled(1/p.options.Speed), catalog.DefaultTiming(p.spec.Protocol)
 	add("heartbeat", t.Heartbeat.Round(time.Microsecond), usual.Heartbeat)
-	if !p.ignoresGossip(p.spec) {
+	if p.spec.UsesGossip() {
 		add("gossip", t.Gossip.Round(time.Microsecond), usual.Gossip)
 	}
 	add("fail", t.Fail.Round(time.Microsecond), usual.Fail)

@@ -5,17 +5,15 @@ import (
 	"testing"
 
 	"gossiprpc/gossipnode/catalog"
-	"gossiprpc/harness"
+	"gossiprpc/harness/internal/plan"
 	"gossiprpc/harness/sim"
 )
 
 func TestTheFolderIsNamedAfterTheClusterThatRan(t *testing.T) {
 	o := SeededOptions()
 	o.Backend, o.Runs, o.Unrecorded = sim.Backend{}, t.TempDir(), true
-	o.Adjust = func(s *harness.ClusterSpec) {
-		s.Nodes = 5
-		s.Protocol, _ = catalog.ByName("brr")
-	}
+	o.Overrides = plan.Layer{Nodes: 5, From: map[string]string{"nodes": "--nodes=5", "protocol": "--protocol=brr"}}
+	o.Overrides.Program.Protocol, _ = catalog.ByName("brr")
 	out, err := Run(t.Context(), o, "mine.txt", []byte("cluster 4 rr\n"))
 	if err != nil || !strings.HasSuffix(out.Folder, "-mine-brr-5") {
 		t.Errorf("%v, folder %s; want mine-brr-5", err, out.Folder)

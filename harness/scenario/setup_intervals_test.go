@@ -14,7 +14,7 @@ func TestAnIntervalMayReferToTheOthers(t *testing.T) {
 		"rr fail=4*gossip gossip=2*heartbeat heartbeat=2s": 16 * time.Second,
 		"rr fail=4*gossip gossip=0.2*fail":                 0,
 	} {
-		_, spec, ok := DefaultOptions().Planned([]byte("cluster 4 " + options))
+		spec, ok := DefaultOptions().Planned([]byte("cluster 4 " + options))
 		if ok != (fail > 0) || ok && spec.Timing.Fail != fail {
 			t.Errorf("%s: T_fail is %v (accepted: %t), want %v", options, spec.Timing.Fail, ok, fail)
 		}

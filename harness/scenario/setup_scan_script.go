@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/internal/script/syntax"
 )
 
@@ -62,7 +63,9 @@ func (p *setup) joinLimit() time.Duration {
 		if l.Command != "await" || len(args) == 0 || args[0] != "joined" && args[0] != "settled" {
 			continue
 		}
-		limit, _ := p.durations().Parse(args[len(args)-1]) // the line itself reports a bad limit
+		o := p.options
+		durations := syntax.DurationParser{Speed: o.Speed, Timing: o.Timing.Or(protocol.DefaultTiming()).Scaled(o.Speed)}
+		limit, _ := durations.Parse(args[len(args)-1]) // the line itself reports a bad limit
 		return limit
 	}
 	return 0

@@ -112,9 +112,7 @@ func options(t *testing.T, protocolName string, nodes int) scenario.Options {
 	o := simtest.Options(t, 7)
 	o.Protocol, o.Nodes = protocolName, nodes
 	if protocolName == "classic" { // its T_fail must grow with the cluster
-		o.Adjust = func(s *harness.ClusterSpec) {
-			s.Timing.Fail = time.Duration(3*bits.Len(uint(s.Nodes))) * s.Timing.Gossip
-		}
+		o.Timing.Fail = time.Duration(3*bits.Len(uint(nodes))) * protocol.DefaultTiming().Gossip
 	}
 	return o
 }

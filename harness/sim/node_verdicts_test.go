@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"gossiprpc/gossipnode/catalog"
-	"gossiprpc/harness"
+	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/internal/simtest"
 	"gossiprpc/internal/needs"
 )
@@ -18,7 +18,7 @@ func TestWithoutMonitor(t *testing.T) {
 			o := options(t, name, 8)
 			o.Alone = true
 			if name == "classic" { // no monitor outvotes its chance mistakes, so it needs a longer T_fail
-				o.Adjust = func(s *harness.ClusterSpec) { s.Timing.Fail = 16 * s.Timing.Gossip }
+				o.Timing.Fail = 16 * protocol.DefaultTiming().Gossip
 			}
 			runScript(t, o, script, text)
 		}

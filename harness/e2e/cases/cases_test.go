@@ -13,6 +13,7 @@ import (
 
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
+	"gossiprpc/harness/internal/plan"
 	"gossiprpc/harness/internal/simtest"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/internal/machine"
@@ -184,7 +185,9 @@ func TestOtherSettingsPass(t *testing.T) {
 		"loss":        func(o *scenario.Options) { o.Loss = 0.1 },
 		"speed 20":    func(o *scenario.Options) { o.Speed = 20 },
 		"five nodes":  func(o *scenario.Options) { o.Nodes = 5 },
-		"not aligned": func(o *scenario.Options) { o.Adjust = func(s *harness.ClusterSpec) { s.Aligned = false } },
+		"not aligned": func(o *scenario.Options) {
+			o.Overrides = plan.Layer{Aligned: false, From: map[string]string{"align": "test"}}
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -10,6 +10,7 @@ import (
 	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/detector"
 	"gossiprpc/harness"
+	"gossiprpc/harness/internal/plan"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/sim"
 	"gossiprpc/monitor/testcase"
@@ -42,8 +43,10 @@ func newScriptWriter(t *groundTruth, s Setup) *scriptWriter {
 	if c.Alone() {
 		options = append(options, "monitor=off")
 	}
-	spec := harness.ClusterSpec{Parameters: c.Parameters, Judges: c.Judges}
-	options = slices.DeleteFunc(options, func(option string) bool { return scenario.CheckOption(spec, option) != nil })
+	options = slices.DeleteFunc(options, func(option string) bool {
+		setting, _, _ := strings.Cut(option, "=")
+		return plan.Cluster{Parameters: c.Parameters, Judges: c.Judges}.Idle(setting) != ""
+	})
 	fmt.Fprintln(&w.text, "cluster", s.Nodes, s.Protocol, strings.Join(options, " "))
 	t.world.Observe(sim.Hooks{
 		Result: func(testcase.Result) { w.caseRuns = false },

@@ -30,7 +30,7 @@ func TestAScriptStartsTheClusterOfItsPlan(t *testing.T) {
 		}
 		o := scenario.DefaultOptions()
 		o.Backend, o.Agree = sim.Backend{}, s.Agree
-		_, c, ok := o.Planned([]byte(p.writer.script()))
+		c, ok := o.Planned([]byte(p.writer.script()))
 		settings := func(p catalog.Parameters) string {
 			return fmt.Sprint(p.Protocol.Name, p.Aligned, p.Freshness, p.Detector, p.Voting)
 		}

@@ -57,9 +57,9 @@ func skips(script string, o scenario.Options) bool {
 
 // fitsDetector reports whether the chosen detector uses the options of a script's cluster line.
 func fitsDetector(script string, o scenario.Options) bool {
-	_, cluster, ok := o.Planned([]byte(script))
-	args, _ := o.ClusterLine([]byte(script))
-	return ok && !slices.ContainsFunc(args, func(option string) bool { return scenario.CheckOption(cluster, option) != nil })
+	cluster, ok := o.Planned([]byte(script))
+	cluster.AnyDetector = false
+	return ok && cluster.CheckLine() == nil
 }
 
 // Announced runs a script that comes with the project. It prints the script's name before and the
@@ -69,7 +69,7 @@ func Announced(ctx context.Context, out io.Writer, o scenario.Options, name stri
 	if err := cmp.Or(ctx.Err(), err); err != nil {
 		return scenario.Outcome{}, err
 	}
-	_, cluster, _ := o.Planned(s.text)
+	cluster, _ := o.Planned(s.text)
 	o.Nodes = cmp.Or(cluster.Nodes, o.Nodes)
 	fmt.Fprintf(out, "\n%s, %s, %d nodes, speed %g, %s\n", name, o.Protocol, o.Nodes, o.Speed, o.Backend.Name())
 	outcome, err := runOne(ctx, o, s)

@@ -50,8 +50,8 @@ func scriptsForPython(out io.Writer, v settings.Values, o scenario.Options, name
 	return slices.DeleteFunc(names, func(name string) bool {
 		s, _ := shipped(name) // an unreadable script fails later, when it is run
 		why := originalsBug(v, o, s)
-		_, cluster, planned := o.Planned(s.text)
-		if err := python.Check(v.PythonNodes, cluster); planned && err != nil {
+		cluster, planned := o.Planned(s.text)
+		if err := python.Check(v.PythonNodes, cluster.ClusterSpec); planned && err != nil {
 			why = err.Error()
 		}
 		if why != "" {
@@ -118,7 +118,7 @@ func originalsBug(v settings.Values, o scenario.Options, s script) string {
 	if ours, _ := shipped(name); v.PythonNodes == "" || !listed || !bytes.Equal(ours.text, s.text) {
 		return ""
 	}
-	_, cluster, _ := o.Planned(s.text)
+	cluster, _ := o.Planned(s.text)
 	nodes, _ := python.Nodes(v.Mix, cluster.Nodes) // the settings have checked MIX
 	isPython := make([]bool, cluster.Nodes)
 	for i := range isPython {

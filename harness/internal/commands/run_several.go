@@ -74,7 +74,7 @@ func together(v settings.Values, o scenario.Options, names []string) int {
 	fit := math.MaxInt
 	for _, name := range names {
 		s, _ := shipped(name) // its run reports the error
-		_, cluster, _ := o.Planned(s.text)
+		cluster, _ := o.Planned(s.text)
 		fit = min(fit, batch.Fit(runtime.GOMAXPROCS(0), backend, cmp.Or(cluster.Nodes, o.Nodes), cluster.Timing))
 	}
 	return fit

@@ -16,7 +16,6 @@ import (
 	"maps"
 	"path/filepath"
 	"slices"
-	"time"
 
 	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/detector"
@@ -48,6 +47,11 @@ type Detector struct {
 	Folder *contestant.Contestant // if Runs is Folder
 
 	Judges harness.Judges
+
+	// Suffixes has the settings for which the name has a suffix, such as "detector" for +phi.
+	Suffixes []string
+	// Shortened is the name without the suffixes that [ParseWithout] has skipped, or "" if it has skipped none.
+	Shortened string
 }
 
 // Alone reports whether there is no monitor, so that the nodes judge.
@@ -124,19 +128,4 @@ func (d Detector) Validate() error {
 // IgnoresGossip reports whether a cluster has no use for a gossip interval. alone is true if it has no monitor.
 func IgnoresGossip(s protocol.Spec, alone bool) bool {
 	return alone && catalog.StyleOf(s) == catalog.SWIM
-}
-
-// FillerGossip returns the gossip interval for a cluster that ignores the user's, because the programs take only
-// complete intervals. It is the default, or the heartbeat interval if T_fail is too short for that.
-func FillerGossip(t protocol.Timing, speed float64) time.Duration {
-	if usual := protocol.DefaultTiming().Scaled(speed).Gossip; usual < t.Fail {
-		return usual
-	}
-	return t.Heartbeat
-}
-
-// RefusesGossip reports whether a gossip interval is refused as a setting without effect. With a short T_fail it is
-// only ignored, because that T_fail goes with a short gossip interval under all other detectors.
-func RefusesGossip(p catalog.Parameters, alone bool, speed float64) bool {
-	return IgnoresGossip(p.Protocol, alone) && p.Timing.Fail > protocol.DefaultTiming().Scaled(speed).Gossip
 }

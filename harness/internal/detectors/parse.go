@@ -62,7 +62,10 @@ func CheckFree(name string) error {
 }
 
 // Parse returns the detector with a name. A protocol comes before a folder of the same name.
-func Parse(name string) (Detector, error) {
+func Parse(name string) (Detector, error) { return ParseWithout(name, nil) }
+
+// ParseWithout is like [Parse], but skips the suffixes that stand for the given settings.
+func ParseWithout(name string, settings []string) (Detector, error) {
 	parts := strings.Split(name, ":")
 	head := strings.ToLower(parts[0])
 	rules := strings.Split(head, "+")
@@ -82,22 +85,38 @@ func Parse(name string) (Detector, error) {
 	default:
 		return d, fmt.Errorf("%w %q, want one of %s", ErrUnknown, name, Allowed())
 	}
+	kept, skipped := "", false
+	skips := func(setting, text string) bool {
+		if slices.Contains(settings, setting) {
+			skipped = true
+			return true
+		}
+		kept, d.Suffixes = kept+text, append(d.Suffixes, setting)
+		return false
+	}
 	for _, rule := range rules {
-		switch rule {
-		case "emission":
-			d.Freshness = protocol.Emission
-		case "agree":
-			d.Judges = harness.MonitorAndNodes
-		case detector.Phi:
-			d.Detector = detector.Settings{Rule: detector.Phi, Threshold: detector.DefaultThreshold}
-		default:
+		switch setting := ruleSettings[rule]; {
+		case setting == "":
 			return d, fmt.Errorf("%w %q, want +phi, +emission or +agree after %s", ErrUnknown, name, base)
+		case skips(setting, "+"+rule):
+		case rule == "emission":
+			d.Freshness = protocol.Emission
+		case rule == "agree":
+			d.Judges = harness.MonitorAndNodes
+		default:
+			d.Detector = detector.Settings{Rule: detector.Phi, Threshold: detector.DefaultThreshold}
 		}
 	}
-	for _, parameter := range parts[1:] {
-		if err := d.set(parameter); err != nil {
+	for _, part := range parts[1:] {
+		if setting := d.settingOf(part); setting != "" && skips(setting, ":"+part) {
+			continue
+		}
+		if err := d.set(part); err != nil {
 			return d, err
 		}
+	}
+	if skipped {
+		d.Shortened = d.Base() + kept
 	}
 	if d.Freshness == protocol.Emission && d.Gossips() && !d.Relays() {
 		return d, fmt.Errorf("%s resets no timeout for relayed heartbeats, so +emission has no effect; "+
@@ -106,12 +125,25 @@ func Parse(name string) (Detector, error) {
 	return d, d.Validate()
 }
 
+// ruleSettings has the setting for each part of a name that follows a plus.
+var ruleSettings = map[string]string{"emission": "freshness", "agree": "agree", detector.Phi: "detector"}
+
+// settingOf returns the setting for a part of a name that follows a colon, or "" for a parameter of the detector.
+func (d Detector) settingOf(part string) string {
+	name, _, isPair := strings.Cut(part, "=")
+	if _, own := catalog.Values(d.Protocol)[name]; !own && (name == "speed" || IsVoting(name)) {
+		return name
+	} else if !isPair {
+		return "phi-threshold"
+	}
+	return ""
+}
+
 // set applies a part of a name that follows a colon.
 func (d *Detector) set(part string) (err error) {
 	name, value, isPair := strings.Cut(part, "=")
-	_, ownSpeed := catalog.Values(d.Protocol)["speed"]
 	switch {
-	case name == "speed" && !ownSpeed:
+	case d.settingOf(part) == "speed":
 		if d.Speed, err = strconv.ParseFloat(value, 64); err != nil || !(d.Speed >= 0.01 && d.Speed <= 10) {
 			return fmt.Errorf("want a speed from 0.01 to 10, such as %s:speed=2", d.Base())
 		}

@@ -306,7 +306,7 @@ func TestWithoutMonitor(t *testing.T) {
 			o := options(t, b)
 			o.Protocol, o.Alone = name, true
 			if name == "classic" { // at the default T_fail it often declares running nodes failed
-				o.Adjust = func(s *harness.ClusterSpec) { s.Timing.Fail *= 3 }
+				o.Timing.Fail = 3 * protocol.DefaultTiming().Fail
 			}
 			logs, err := filepath.Glob(filepath.Join(runShipped(t, o, "revive.txt").Folder, "*.log"))
 			if err != nil || len(logs) != 4 {

@@ -29,13 +29,8 @@ func Given(v settings.Values, more ...string) Settings {
 
 // effective returns those settings that have an effect, and for which keep returns true.
 func effective(v settings.Values, keep func(name string) bool) Settings {
-	s := Settings{}
-	for _, typed := range v.Effective() {
-		name, value, _ := strings.Cut(strings.TrimPrefix(typed, "--"), "=")
-		if name = strings.ToUpper(strings.ReplaceAll(name, "-", "_")); keep(name) {
-			s[name] = value
-		}
-	}
+	s := v.Effective()
+	maps.DeleteFunc(s, func(name, _ string) bool { return !keep(name) })
 	return s
 }
 

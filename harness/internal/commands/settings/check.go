@@ -53,7 +53,6 @@ func (in *allFields) complete() error {
 	case in.Key != "" && in.Key != harness.NewKey && !isFile(in.Key):
 		return in.refuse("KEY", "")
 	}
-	in.overruled = Reasons{}
 	if in.RerunSeed > 0 {
 		in.Seed, in.Repeat = in.RerunSeed, 1
 	}
@@ -65,7 +64,7 @@ func (in *allFields) complete() error {
 	in.Use(in.Choice)
 	// The intervals can be validated here only if no script or argument will replace them.
 	final := in.cluster == nil && !in.target.Replaces && in.target.Detectors != targets.ByArguments
-	if err := in.Choice.Timing.Validate(); err != nil && final {
+	if err := in.planned().Timing.Validate(); err != nil && final {
 		typed := []string{in.Typed("HEARTBEAT"), in.Typed("GOSSIP"), in.Typed("FAIL")}
 		return Wrongf("%s: the intervals do not go together: %w", strings.TrimSpace(strings.Join(typed, " ")), err)
 	}

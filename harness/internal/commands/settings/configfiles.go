@@ -98,17 +98,14 @@ func (in *allFields) configure(e rawValue) error {
 	if name == "PROFILE" || !settingNamed(name).read(&read, e.text) {
 		return read.refuse(name, "")
 	}
-	t, set := protocol.Timing{Heartbeat: read.Heartbeat, Gossip: read.Gossip, Fail: read.Fail}, in.intervals()
+	t, set := protocol.Timing{Heartbeat: read.Heartbeat, Gossip: read.Gossip, Fail: read.Fail}, in.Intervals
 	if first := cmp.Or(in.Typed(name), in.Typed("PROFILE")); first == "" {
-		in.typed[name], in.configured = e, in.configured.Or(t)
+		in.typed[name], in.Intervals = e, set.Or(t)
 	} else if t.Or(set) != set {
 		in.typed[e.String()], in.overruled[e.String()] = e, first+" overrides it"
 	}
 	return nil
 }
-
-// intervals returns the intervals that flags, variables and config_files set. Unset ones are 0.
-func (v Values) intervals() protocol.Timing { return v.Intervals.Or(v.configured) }
 
 // Configs returns the config files with which the processes start: the shipped ones with the user's changes. leftOut
 // has the reason for each change that the run cannot apply.

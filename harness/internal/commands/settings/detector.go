@@ -15,6 +15,7 @@ import (
 	"gossiprpc/harness/internal/backend/contestant"
 	"gossiprpc/harness/internal/backend/usernode"
 	"gossiprpc/harness/internal/detectors"
+	"gossiprpc/harness/internal/plan"
 	"gossiprpc/harness/internal/support/targets"
 	"gossiprpc/internal/config"
 )
@@ -68,7 +69,7 @@ func (in *allFields) chooseDetector() error {
 	if d, err = in.withRules(in.withScript(d)); err != nil {
 		return err
 	}
-	_, _, named := in.scripted() // if the script names the detector, the run validates it
+	_, named := in.scripted() // if the script names the detector, the run validates it
 	if in.validate(d) != nil && !named && !in.Given("PROTOCOL") && d.Detector.Rule == detector.Phi {
 		d.Protocol, _ = catalog.ByName("brr")
 		in.GaveWay = "the default protocol " + in.Name + " does not support phi, so this run uses brr"
@@ -77,9 +78,9 @@ func (in *allFields) chooseDetector() error {
 		return in.Errorf("PROTOCOL", "%w"+in.rulesTyped(), err)
 	}
 	if d.Runs == detectors.Folder { // see [Values.Unused]
-		in.Speed, in.Intervals, in.configured = 1, protocol.Timing{}, protocol.Timing{}
-	} else if d.Runs == detectors.Memberlist && in.intervals().Heartbeat < d.Timing.Fail {
-		in.Intervals.Gossip, in.Intervals.Fail, in.configured.Gossip, in.configured.Fail = 0, 0, 0, 0
+		in.Speed, in.Intervals = 1, protocol.Timing{}
+	} else if d.Runs == detectors.Memberlist && in.Intervals.Heartbeat < d.Timing.Fail {
+		in.Intervals.Gossip, in.Intervals.Fail = 0, 0
 	}
 	if in.Speed *= d.Speed; !within(reflect.ValueOf(in.Speed), settingNamed("SPEED").Tag.Get("range")) {
 		return in.refuse("SPEED", fmt.Sprintf("multiplied by the protocol's :speed it is %g,", in.Speed))
@@ -122,54 +123,32 @@ func (in *allFields) withNode(named detectors.Detector) (detectors.Detector, err
 
 // withRules applies FRESHNESS, DETECTOR, PHI_THRESHOLD, AGREE and MONITOR to d. A suffix of the protocol's name counts
 // as the matching setting: brr+phi implies DETECTOR=phi.
-func (in *allFields) withRules(d detectors.Detector) (_ detectors.Detector, err error) {
-	named := d
+func (in *allFields) withRules(d detectors.Detector) (detectors.Detector, error) {
 	rule, err := detector.Choose(in.Rule, nil)
 	if err != nil {
 		return d, in.refuse("DETECTOR", "")
 	}
-	d.Detector = cmp.Or(d.Detector, rule)
-	if in.Given("PHI_THRESHOLD") {
-		phi, err := detector.Choose(detector.Phi, &in.PhiThreshold)
-		hasPhi := d.Detector.Rule == detector.Phi
-		if err != nil || !hasPhi && !in.target.hasFlag("BACKEND") { // these targets would ignore it without a note
-			return d, in.refuse("PHI_THRESHOLD", "")
-		}
-		in.Threshold = phi.Threshold
-		if hasPhi {
-			d.Detector = phi
-		}
+	rule.Threshold = in.PhiThreshold
+	flags := plan.Values{Freshness: in.Freshness, Detector: rule, Voting: in.voting(), Vote: in.Agree}
+	suffixes := plan.Suffixes(d)
+	both := suffixes.Over(flags)
+	_, err = detector.Choose(detector.Phi, &in.PhiThreshold)
+	ignored := both.Detector.Rule != detector.Phi && !in.target.hasFlag("BACKEND") // these targets would print no note
+	if in.Given("PHI_THRESHOLD") && (err != nil || ignored) {
+		return d, in.refuse("PHI_THRESHOLD", "")
 	}
-	d.Voting = catalog.Voting{Stall: in.Stall, Outage: in.Outage, Quorum: in.Quorum}.Or(named.Voting)
-	ownThreshold := cmp.Or(named.Detector.Threshold, detector.DefaultThreshold) != detector.DefaultThreshold
-	for _, part := range []struct {
-		setting        string
-		inName, agrees bool
-	}{
-		{"FRESHNESS", named.Freshness == protocol.Emission, in.Freshness == protocol.Emission},
-		{"DETECTOR", named.Detector.Rule == detector.Phi, rule.Rule == detector.Phi},
-		{"PHI_THRESHOLD", ownThreshold, d.Detector == named.Detector},
-		{"AGREE", named.Judges == harness.MonitorAndNodes, in.Agree},
-		{"STALL", named.Stall != 0, d.Stall == named.Stall},
-		{"OUTAGE", named.Outage != 0, d.Outage == named.Outage},
-		{"QUORUM", named.Quorum != 0, in.Quorum == named.Quorum},
-		{"SPEED", named.Speed != 1, true}, // both apply
-	} {
-		switch {
-		case !part.inName:
-		case in.target.Detectors != targets.AnyDetector && !in.target.hasFlag(part.setting):
-			return d, in.Errorf("PROTOCOL", "%s cannot change "+part.setting+", which this variant does, want %s",
+	for _, setting := range d.Suffixes {
+		switch name := Variable(setting); {
+		case in.target.Detectors != targets.AnyDetector && !in.target.hasFlag(name):
+			return d, in.Errorf("PROTOCOL", "%s cannot change "+name+", which this variant does, want %s",
 				in.target.name, d.Base())
-		case !in.Given(part.setting):
-			in.typed[part.setting] = in.typed["PROTOCOL"]
-		case !part.agrees:
-			return d, in.Errorf(part.setting, "%s contradicts it; set only one of them", in.Typed("PROTOCOL"))
+		case !in.Given(name) || in.typed[name] == in.typed["PROTOCOL"]:
+			in.typed[name] = in.typed["PROTOCOL"]
+		case !both.Same(flags, setting) && name != "SPEED": // both speeds apply
+			return d, in.Errorf(name, "%s contradicts it; set only one of them", in.Typed("PROTOCOL"))
 		}
 	}
-	d.Freshness, in.Agree = max(d.Freshness, in.Freshness), in.Agree || d.Judges == harness.MonitorAndNodes
-	if d.Detector.Rule == detector.Phi {
-		in.Threshold = d.Detector.Threshold
-	}
+	d.Freshness, d.Detector, d.Voting, in.Agree = both.Freshness, both.Suspicion(), both.Voting, both.Vote
 	if in.Given("MONITOR") && in.Monitor && d.Alone() {
 		return d, in.Errorf("PROTOCOL", "members of %s have no monitor, want MONITOR=off", d.Label())
 	}
@@ -244,5 +223,5 @@ func (v Values) checkSize() error {
 
 // TimingOf returns the intervals that the user has set, and the protocol's own for the others.
 func (v Values) TimingOf(s protocol.Spec) protocol.Timing {
-	return v.intervals().Or(catalog.DefaultTiming(s))
+	return v.Intervals.Or(catalog.DefaultTiming(s))
 }

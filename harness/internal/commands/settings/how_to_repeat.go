@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -23,29 +22,28 @@ func WriteRecipe(base string, lines ...string) error {
 	if program == commandhint.Path(os.Args[0]) { // the file is for other machines too
 		program = commandhint.Path(filepath.Base(os.Args[0]))
 	}
-	command := program + quoted(os.Args[1:])
+	command := program
+	for _, word := range os.Args[1:] {
+		command += " " + commandhint.Path(word)
+	}
 	text := fmt.Sprintf("command: %s\nversion: %s\n%s\n", command, buildinfo.Version(), strings.Join(lines, "\n"))
 	return os.WriteFile(base+"-how.txt", []byte(text), 0o644)
 }
 
-func quoted(words []string) (text string) {
-	for _, word := range words {
-		text += " " + commandhint.Path(word)
+// Recipe returns the line of a recipe with some settings, by the names of their variables, as flags.
+func (v Values) Recipe(values map[string]string) string {
+	text := "settings, with defaults:"
+	for name := range strings.FieldsSeq(v.target.Flags) {
+		if values[name] != "" {
+			text += " " + commandhint.Path("--"+settingNamed(name).flag+"="+values[name])
+		}
 	}
 	return text
 }
 
-// Recipe returns the line of a recipe with all settings, also those from variables and defaults. It leaves out the
-// settings for which omit returns true, because the command would refuse them as flags.
-func (v Values) Recipe(omit func(variable string) bool) string {
-	return "settings, with defaults:" + quoted(slices.DeleteFunc(v.Effective(), func(flag string) bool {
-		name, _, _ := strings.Cut(flag, "=")
-		return omit(variableOf(name))
-	}))
-}
-
-// Effective returns the flags that give these settings again, together with the script.
-func (v Values) Effective() (flags []string) {
+// Effective returns the values that give these settings again, together with the script, by the names of their
+// variables. They include the defaults.
+func (v Values) Effective() map[string]string {
 	// FRESHNESS, DETECTOR and AGREE get no usual default: it would override the script, or a suffix such as +phi.
 	effective := map[string]string{
 		"PROTOCOL": v.Choice.Base(), "NODES": strconv.Itoa(v.Nodes), "BACKEND": v.Backend, "MIX": v.Mix,
@@ -56,7 +54,7 @@ func (v Values) Effective() (flags []string) {
 	} else if v.target.Detectors == targets.ByArguments && v.Backend != "sim" { // real time has other defaults
 		effective["REPEAT"], effective["CALM"] = "", ""
 	}
-	unused := v.Unused()
+	values, unused := map[string]string{}, v.Unused()
 	for name := range strings.FieldsSeq(v.target.Flags) {
 		s, e := settingNamed(name), v.typed[name]
 		value, ok := effective[name]
@@ -64,10 +62,10 @@ func (v Values) Effective() (flags []string) {
 			value = cmp.Or(e.text, v.target.defaultOf(s))
 		}
 		if partOfOther := v.Given(name) && variableOf(e.as) != name; value != "" && !partOfOther && unused[name] == "" {
-			flags = append(flags, "--"+s.flag+"="+value)
+			values[name] = value
 		}
 	}
-	return flags
+	return values
 }
 
 // Tuning returns the line of a recipe with all parameters of a detector, also those that have their defaults.

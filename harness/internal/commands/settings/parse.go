@@ -40,12 +40,15 @@ func settingNamed(name string) setting {
 	return all[slices.IndexFunc(all, func(s setting) bool { return s.variable() == name })]
 }
 
-func (s setting) variable() string { return variableOf("--" + s.flag) }
+func (s setting) variable() string { return Variable(s.flag) }
+
+// Variable returns the variable of a setting: SMALL_SIZES for small-sizes.
+func Variable(setting string) string { return strings.ToUpper(strings.ReplaceAll(setting, "-", "_")) }
 
 // variableOf returns the variable of a flag: SMALL_SIZES for --small-sizes. It returns a variable unchanged.
 func variableOf(as string) string {
 	if flag, ok := strings.CutPrefix(as, "--"); ok {
-		return strings.ToUpper(strings.ReplaceAll(flag, "-", "_"))
+		return Variable(flag)
 	}
 	return as
 }

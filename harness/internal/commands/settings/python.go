@@ -1,7 +1,6 @@
 package settings
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
@@ -18,13 +17,14 @@ func (v *Values) applyPython() error {
 	if !v.Given("MIX") {
 		v.Mix = usernode.Half
 	}
-	d := v.Choice
-	if d.Runs != detectors.Ours {
+	if v.Choice.Runs != detectors.Ours {
 		return v.Errorf("PYTHON_NODES", "%s replaces the nodes too; set only one of them", v.Typed(v.ofNodes()))
 	}
-	bySettings := d.Cluster()
-	bySettings.Speed, bySettings.Key, bySettings.Timing = v.Speed, v.Key, d.Timing.Scaled(v.Speed)
-	if err := python.Check(v.PythonNodes, *cmp.Or(v.cluster, &bySettings)); err != nil {
+	c := v.planned()
+	if v.cluster == nil {
+		c.Speed, c.Timing = v.Speed, c.Timing.Scaled(v.Speed)
+	}
+	if err := python.Check(v.PythonNodes, c.ClusterSpec); err != nil {
 		return v.Errorf("PYTHON_NODES", "%w", err)
 	}
 	return nil

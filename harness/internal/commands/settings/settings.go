@@ -4,12 +4,15 @@
 //	                                              ├─ [Input.Plan] ─▶ [Values]
 //	the script's cluster line ────────────────────┘
 //
+// Package harness/internal/plan decides between the two, and says which settings the cluster does not use.
+//
 // A setting is a field of [Values], and has the same meaning and range everywhere. Wrong values are refused with
 // exit code 2. A variable that only resembles a setting gets a note, because it may belong to another program. The
 // flags and defaults of each target are in harness/internal/support/targets.
 package settings
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -41,8 +44,8 @@ func Wrongf(format string, args ...any) error { return WrongUse{fmt.Errorf(forma
 
 // Input is what the user has given to a command.
 type Input struct {
-	Script    []byte            // the script that the command runs; optional
-	Variables map[string]string // additional variables for the script
+	Script []byte // the script that the command runs; optional
+	Row    Row    // optional
 
 	typed map[string]rawValue // by the names of the variables
 }
@@ -86,19 +89,16 @@ func (in Input) Plan(target string) (Values, error) {
 			return Values{}, err
 		}
 	}
-	s := script{Script: syntax.Parse(in.Script), text: in.Script, variables: in.Variables}
-	s.facts = syntax.FactsOn(strings.Fields(in.typed["BACKEND"].text)...)
+	s := script{Script: syntax.Parse(in.Script), text: in.Script, row: in.Row}
+	s.possible = s.Assume(syntax.FactsOn(strings.Fields(in.typed["BACKEND"].text)...))
 	v, err := in.resolve(t, s)
 	if err != nil || in.Script == nil {
 		return v, err
 	}
 	// The default backend depends on the cluster line, and which lines run may depend on the backend.
-	possible := len(s.Assume(s.facts).Lines)
-	s.facts = syntax.FactsOn(v.Backend)
-	if v.Backend == "" {
-		s.facts = syntax.FactsOn("docker", "local")
-	}
-	if v.cluster != nil && len(s.Assume(s.facts).Lines) == possible {
+	before := len(s.possible.Lines)
+	s.possible = s.Assume(syntax.FactsOn(strings.Fields(cmp.Or(v.Backend, "docker local"))...))
+	if v.cluster != nil && len(s.possible.Lines) == before {
 		return v, nil
 	}
 	return in.resolve(t, s)
@@ -106,7 +106,7 @@ func (in Input) Plan(target string) (Values, error) {
 
 // resolve reads each setting of a target, and combines the settings with the script.
 func (in Input) resolve(t target, script script) (Values, error) {
-	all := allFields{typed: map[string]rawValue{}, target: t, script: script, flagsOnly: in.flagsOnly()}
+	all := allFields{typed: map[string]rawValue{}, overruled: Reasons{}, target: t, script: script, flagsOnly: in.flagsOnly()}
 	for _, name := range slices.Sorted(maps.Keys(in.typed)) {
 		if known := meant(name); known != "" { // the value may be another program's secret, so the note leaves it out
 			all.warnings = append(all.warnings, fmt.Sprintf("%s is not a setting, did you mean %s? (%s lists them all)",
@@ -115,6 +115,12 @@ func (in Input) resolve(t target, script script) (Values, error) {
 	}
 	for _, s := range allSettings() {
 		name, e := s.variable(), in.typed[s.variable()]
+		if axis := in.Row.Axes[s.flag]; axis != "" && e.as != "" {
+			all.typed[e.String()], all.overruled[e.String()], e = e, "--vary "+axis+" replaces it", rawValue{}
+		}
+		if value := in.Row.Values[s.flag]; value != "" {
+			e = rawValue{as: "--" + s.flag, text: value}
+		}
 		if e.as != "" && !e.isFlag() && t.declared && !t.Uses(name) && !t.ofOtherProgram(e) {
 			all.noteUndeclared(e)
 		}

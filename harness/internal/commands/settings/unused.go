@@ -7,9 +7,9 @@ import (
 	"slices"
 	"strings"
 
-	"gossiprpc/gossipnode/detector"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/internal/detectors"
+	"gossiprpc/harness/internal/plan"
 	"gossiprpc/harness/internal/support/targets"
 )
 
@@ -97,11 +97,11 @@ func (v Values) Unused() Reasons {
 	if v.target.Detectors == targets.ByArguments {
 		return r
 	}
-	d, speed, votes := v.Choice, 1.0, v.Choice.Cluster().NodesVote()
-	if v.cluster != nil {
-		d.Parameters, speed, votes = v.cluster.Parameters, v.cluster.Speed, v.cluster.NodesVote()
+	d, cluster := v.Choice, v.planned()
+	for _, setting := range plan.Settings() {
+		known := v.script.text == nil || v.cluster != nil || setting == "freshness" || setting == "gossip"
+		r.Add(known && cluster.Idle(setting) != "", Variable(setting), cluster.Idle(setting))
 	}
-	r.Add(!votes && (v.script.text == nil || v.cluster != nil), "STALL OUTAGE QUORUM", detectors.NoVote)
 	r.Add(v.Page && v.target.name == "scenario:all", "LIVE_PAGE", "the web UI shows only a single scenario")
 	several := v.target.name == "scenario:all" || v.target.name == "scenario:extra"
 	r.Add(v.KeepCluster && several, "KEEP_CLUSTER", "only a single scenario can keep its cluster")
@@ -112,29 +112,26 @@ func (v Values) Unused() Reasons {
 		"a single scenario has only one cluster")
 	r.Add(v.script.text != nil && !slices.Contains(v.script.Variables(), "BEGIN"), "BEGIN",
 		"the script has no $BEGIN")
-	r.Add(d.Detector.Rule != detector.Phi && (v.script.text == nil || v.cluster != nil), "PHI_THRESHOLD",
-		"only the detector phi has a threshold; add DETECTOR=phi")
 	r.Add(d.Runs != detectors.Command && v.PythonNodes == "", "MIX",
 		"it applies only to nodes of your own and to Python nodes; see NODE and PYTHON_NODES")
 	r.Add(d.Runs != detectors.Command && d.Runs != detectors.Folder, "NODE_IMAGE", "these nodes need no image of their own")
 	r.Add(d.Runs == detectors.Command && v.Mix == "all" && v.Agree, "AGREE", "only built-in nodes vote; try MIX=half")
-	r.Add(d.Freshness == protocol.Emission && !d.Relays(), "FRESHNESS",
-		d.Base()+" resets no timeout for relayed heartbeats")
-	r.Add(v.ignoresGossip() && detectors.RefusesGossip(d.Parameters, d.Alone(), speed), "GOSSIP",
-		"swim has no gossip rounds; set its pace with HEARTBEAT")
 	r.Add(d.Runs == detectors.Memberlist, "GOSSIP FAIL", "memberlist takes all its intervals from HEARTBEAT")
 	r.Add(d.Runs == detectors.Folder, "SPEED PROFILE HEARTBEAT GOSSIP FAIL",
 		fmt.Sprintf("%s has its own intervals; set them with its parameters %v", d.Label(), d.Tunable()))
 	return r
 }
 
-// ignoresGossip reports whether neither the cluster nor the script has a use for a gossip interval.
-func (v Values) ignoresGossip() bool {
-	s := v.Choice.Protocol
+// planned returns the script's cluster. If that is not known before the run, it returns the cluster of the settings,
+// at speed 1.
+func (v Values) planned() plan.Cluster {
 	if v.cluster != nil {
-		s = v.cluster.Protocol
+		return *v.cluster
 	}
-	return detectors.IgnoresGossip(s, v.Choice.Alone()) && !v.Foreign() && !v.script.CountsInRounds(v.script.variables)
+	c := plan.Cluster{ClusterSpec: v.Choice.Cluster(), CountsInRounds: v.script.CountsInRounds(v.script.row.Variables)}
+	c.Speed, c.Key = 1, v.Key
+	c.DropIdle()
+	return c
 }
 
 // dropUnused takes settings without effect out of the values, so that no heading names them.
@@ -151,9 +148,7 @@ func (v *Values) dropUnused() {
 		}
 	}
 	v.judge(v.Choice.Alone())
-	if v.ignoresGossip() { // the simulator would still spread the starts of the nodes over it
-		v.Intervals.Gossip, v.configured.Gossip = 0, 0
-		v.Choice.Timing = v.TimingOf(v.Choice.Protocol)
-		v.Choice.Timing.Gossip = detectors.FillerGossip(v.Choice.Timing, 1)
+	if !v.planned().UsesGossip() && !v.Foreign() { // a script that comes later must not count in it either
+		v.Intervals.Gossip = 0
 	}
 }

@@ -4,9 +4,10 @@ import (
 	"regexp"
 	"time"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/protocol"
-	"gossiprpc/harness"
 	"gossiprpc/harness/internal/detectors"
+	"gossiprpc/harness/internal/plan"
 	"gossiprpc/harness/sim"
 )
 
@@ -30,6 +31,8 @@ type Values struct {
 	PythonNodes string `unset:"none" want:"the image of the original, or local"`
 
 	Freshness protocol.Freshness `default:"arrival" want:"arrival or emission"`
+	// PhiThreshold is set even if Choice does not use phi, because the script may.
+	PhiThreshold float64 `unset:"2" want:"a number, ${threshold}, with DETECTOR=phi"`
 
 	Begin string `unset:"settled, or joined if that is slow" want:"joined or settled"`
 	Seed  uint64 `unset:"random" range:"1 or more" want:"a whole number"`
@@ -90,19 +93,16 @@ type Values struct {
 	// or else the script. It has the intervals and the judge.
 	Choice    detectors.Detector
 	GaveWay   string          // why another protocol replaces the default one, or ""
-	Threshold float64         // phi's threshold, even if Choice does not use phi
-	Intervals protocol.Timing // those that PROFILE, HEARTBEAT, GOSSIP and FAIL set; the others are 0
+	Intervals protocol.Timing // those that PROFILE, HEARTBEAT, GOSSIP, FAIL and config_files set; the others are 0
 
 	FirstSeed, LastSeed uint64 // SEEDS, or SEED
 
 	target    target
 	typed     map[string]rawValue // where each value is from, unless it is a default
 	script    script
-	cluster   *harness.ClusterSpec // the script's cluster; nil if it is not known before the run
-	overruled Reasons              // the settings that were left out
+	cluster   *plan.Cluster // the script's cluster; nil if it is not known before the run
+	overruled Reasons       // the settings that were left out
 
-	configured protocol.Timing // the intervals that config_files set
-	relative   []string        // the options of the cluster line that build on a setting, such as fail=2*fail
 	edits      []changedConfigField
 	warnings   []string // notes that have not been printed yet
 	undeclared []string // the variables that are set, but that the target does not use
@@ -115,8 +115,6 @@ type allFields struct {
 	Values
 
 	Rule string `name:"detector" default:"timeout" want:"timeout or phi"`
-
-	PhiThreshold float64 `unset:"2" want:"a number, ${threshold}, with DETECTOR=phi"`
 
 	Profile string `unset:"original, but lan with the Go library" want:"original or lan"`
 
@@ -132,6 +130,10 @@ type allFields struct {
 	Monitor bool   `unset:"on, but off if the protocol needs none, like swim" want:"on or off"`
 
 	flagsOnly bool // the intervals in config_files do not apply
+}
+
+func (in *allFields) voting() catalog.Voting {
+	return catalog.Voting{Stall: in.Stall, Outage: in.Outage, Quorum: in.Quorum}
 }
 
 // Power reports whether nodes die together with their machines.

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -81,8 +82,9 @@ func (c comparison) writePoints(
 
 // writeRecipe writes what has run, and how to make all files of the comparison again.
 func (c comparison) writeRecipe(out io.Writer, all []results) error {
-	unused := c.unused(c.Values)
-	lines := []string{c.Recipe(func(name string) bool { return unused[name] != "" })}
+	flags, unused := c.Effective(), c.unused(c.Values)
+	maps.DeleteFunc(flags, func(name, _ string) bool { return unused[name] != "" })
+	lines := []string{c.Recipe(flags)}
 	for _, r := range all {
 		if r.anyRun() {
 			lines = append(lines, c.experiment(r).Recipe(headline)...)

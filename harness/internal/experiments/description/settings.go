@@ -120,7 +120,7 @@ func Of(c harness.ClusterSpec, hasIntervals bool, backend string, v settings.Val
 		for name, value := range map[string]string{
 			"image": v.Image, "node-image": v.NodeImage, "context": v.Context, "hosts": strings.Join(v.Hosts, ","),
 		} {
-			if unused[strings.ToUpper(strings.ReplaceAll(name, "-", "_"))] == "" {
+			if unused[settings.Variable(name)] == "" {
 				s[name] = value
 			}
 		}

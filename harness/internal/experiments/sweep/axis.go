@@ -116,8 +116,6 @@ func readAlign(value string) (bool, error) {
 	return aligned, nil
 }
 
-func (a axis) asVariable() string { return strings.ToUpper(strings.ReplaceAll(a.name, "-", "_")) }
-
 func readAxis(argument string, allowed []string) (axis, error) {
 	name, list, _ := strings.Cut(argument, "=")
 	a := axis{name: plain(name)}

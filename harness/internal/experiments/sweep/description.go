@@ -44,12 +44,9 @@ func (s *Sweep) experiment() description.Experiment {
 // settingsOf returns the settings with which a point really runs.
 func (s *Sweep) settingsOf(p *Point) description.Settings {
 	c, v := p.rehearsal.Cluster, p.values
-	all := description.Of(c, v.Choice.Runs != detectors.Folder, p.options.Backend.Name(), v)
-	switch all["protocol"] = c.Protocol.Name; {
-	case slices.ContainsFunc(s.axes, func(a axis) bool { return a.parameter }):
+	all := description.Of(c.ClusterSpec, v.Choice.Runs != detectors.Folder, p.options.Backend.Name(), v)
+	if all["protocol"] = c.Program.Base(); slices.ContainsFunc(s.axes, func(a axis) bool { return a.parameter }) {
 		all["protocol"] = s.withoutVaried(s.given.Choice.Base()) // the labels have the parameters that vary
-	case v.Given("PROTOCOL") || v.Foreign():
-		all["protocol"] = v.Choice.Base()
 	}
 	if !v.Foreign() {
 		all["freshness"], all["align"] = c.Freshness.String(), onOff(c.Aligned)
@@ -75,23 +72,20 @@ func (s *Sweep) withoutVaried(name string) string {
 	return strings.Join(slices.DeleteFunc(strings.Split(name, ":"), varies), ":")
 }
 
-// suffixes has the part of a detector's name that gives a setting another value than its usual one.
-var suffixes = map[string]string{"freshness": "+emission", "detector": "+phi", "agree": "+agree"}
-
 // labels reports whether the values of an axis say which value a setting has. described has the points of the sweep.
 func (s *Sweep) labels(name string, described []description.SettingCombination) bool {
 	for i, a := range s.axes {
-		repeats, spells := true, suffixes[name] != "" && !s.given.Given("PHI_THRESHOLD")
+		repeats, spells := true, a.name == "protocol" && slices.Contains(rules, name) && !s.given.Given("PHI_THRESHOLD")
 		for k, p := range s.Points {
 			value := described[k].Settings[name]
 			repeats = repeats && (value == "" || value == a.canonical(p.Settings[i]))
-			spells = spells && strings.Contains(p.Settings[i], suffixes[name]) == described[k].Settings.IsUnusual(name)
+			spells = spells && hasSuffix(p.Settings[i], name) == described[k].Settings.IsUnusual(name)
 		}
 		switch {
 		case a.name == name && (a.setting || a.inCluster) && name != "death", // a script may unplug in any case
 			repeats && (a.inCluster || a.name == name || a.name == "loss" && name == "servers-loss"),
 			a.name == "phi-threshold" && name == "detector" && !s.sets("protocol"),
-			a.name == "protocol" && spells:
+			spells:
 			return true
 		}
 	}
@@ -142,7 +136,7 @@ func (s *Sweep) aboutNodes() (all []string) {
 		add(p.aboutOwnTimeouts())
 		add(when(p.defect.Name != "", p.rehearsal.Cluster.Protocol.Name+" has a defect: "+p.defect.Name+"."))
 		if death := p.death(); death == "crash" || death == "both" {
-			add(description.AboutCrashes(p.rehearsal.Cluster, p.options.Backend))
+			add(description.AboutCrashes(p.rehearsal.Cluster.ClusterSpec, p.options.Backend))
 		}
 		for _, o := range p.Outcomes {
 			add(when(o.Caveat != "", strings.TrimSuffix(o.Caveat, ".")+"."))

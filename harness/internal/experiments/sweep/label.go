@@ -9,10 +9,10 @@ import (
 	"slices"
 	"strings"
 
-	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/commands/settings"
 	"gossiprpc/harness/internal/detectorcheck"
+	"gossiprpc/harness/internal/plan"
 	"gossiprpc/harness/scenario"
 )
 
@@ -36,29 +36,23 @@ func (s *Sweep) checkUse(out io.Writer) error {
 		unused := p.values.Unused()
 		maps.DeleteFunc(inAll, func(name, _ string) bool { return unused[name] == "" })
 	}
-	inAll.Add(!slices.ContainsFunc(s.Points, (*Point).hasRounds), "ALIGN", "these nodes have no gossip rounds")
+	inAll.Add(!slices.ContainsFunc(s.clusters(), plan.Cluster.HasRounds), "ALIGN", "these nodes have no gossip rounds")
 	if !s.reruns() { // the command of a row has the loss that other rows may have needed
 		inAll.Add(!slices.ContainsFunc(s.Points, (*Point).lossApplies), "LOSS",
 			"the script sets another loss before any time has passed")
 	}
 	inAll.Add(s.sets("death") && !s.runsLine("kill "), "DEATH",
 		"it applies to the command kill, which the script does not run")
-	usesGossip := func(p *Point) bool { return p.rehearsal.UsesGossip() }
-	inAll.Add(s.sets("gossip") && !slices.ContainsFunc(s.Points, usesGossip), "GOSSIP", "these nodes have no gossip rounds")
+	inAll.Add(s.sets("gossip") && !slices.ContainsFunc(s.clusters(), plan.Cluster.UsesGossip), "GOSSIP",
+		"these nodes have no gossip rounds")
 	for _, a := range s.axes {
-		if name := a.asVariable(); a.setting && len(a.values) > 1 && inAll[name] != "" {
+		if name := settings.Variable(a.name); a.setting && len(a.values) > 1 && inAll[name] != "" {
 			return settings.Wrongf("--vary %s: it has no effect, because %s", a.name, s.settings.Spell(inAll[name]))
 		} else if a.setting && s.reruns() { // the setting may have had an effect on other rows of the sweep
 			delete(inAll, name)
 		}
 	}
-	r := s.Points[0].row
-	for _, name := range slices.Sorted(maps.Keys(r.unused)) {
-		if err := s.given.NoteOne(out, name, r.unused[name]); err != nil {
-			return err
-		}
-	}
-	for _, note := range r.notes {
+	if note := s.Points[0].row.note; note != "" {
 		fmt.Fprintln(out, "note:", note)
 	}
 	return s.settings.Note(out, inAll)
@@ -69,25 +63,21 @@ func (s *Sweep) checkOptions() error {
 	if s.reruns() && len(s.axes) > 0 { // other rows of the sweep may have used it
 		return nil
 	}
-	first := s.Points[0]
-	args, _ := first.options.ClusterLine(first.text)
-	for _, option := range args[min(2, len(args)):] {
-		uses := func(p *Point) bool { return p.rehearsal.CheckOption(option) == nil }
-		if !slices.ContainsFunc(s.Points, uses) {
-			return settings.Wrongf("%s: %w", first.script.file, first.rehearsal.CheckOption(option))
-		}
+	if err := s.Points[0].rehearsal.Cluster.CheckLine(s.clusters()...); err != nil {
+		return settings.Wrongf("%s: %w", s.Points[0].script.file, err)
 	}
 	return nil
 }
 
-// hasRounds reports whether the nodes of a point gossip in rounds, which may be aligned.
-func (p *Point) hasRounds() bool {
-	spec := p.rehearsal.Cluster.Protocol
-	return !spec.Decides() || catalog.StyleOf(spec) == catalog.Library
+func (s *Sweep) clusters() (all []plan.Cluster) {
+	for _, p := range s.Points {
+		all = append(all, p.rehearsal.Cluster)
+	}
+	return all
 }
 
 // describeCluster returns the settings of a cluster, in the form of a script's cluster line.
-func describeCluster(s harness.ClusterSpec) string {
+func describeCluster(s plan.Cluster) string {
 	text := fmt.Sprintf("%d %s heartbeat=%v gossip=%v fail=%v freshness=%v detector=%s align=%t", s.Nodes,
 		s.Protocol.Name, s.Timing.Heartbeat, s.Timing.Gossip, s.Timing.Fail, s.Freshness,
 		strings.ReplaceAll(s.Detector.String(), " ", ":"), s.Aligned)
@@ -106,19 +96,18 @@ func (p *Point) describeCluster() string {
 		return fmt.Sprint(p.rehearsal.Cluster.Nodes, " ", name)
 	}
 	text := describeCluster(p.rehearsal.Cluster)
-	if !p.rehearsal.UsesGossip() {
+	if !p.rehearsal.Cluster.UsesGossip() {
 		text = strings.Replace(text, fmt.Sprint(" gossip=", p.rehearsal.Cluster.Timing.Gossip), "", 1)
 	}
 	return text
 }
 
 // checkLabel returns an error if a cluster differs from what the label of its row says.
-func (s *Sweep) checkLabel(p *Point, cluster harness.ClusterSpec) error {
+func (s *Sweep) checkLabel(p *Point) error {
 	var why string
-	wanted := cluster
-	p.options.Adjust(&wanted)
+	cluster, gossip := p.rehearsal.Cluster, p.values.Intervals.Scaled(p.rehearsal.Cluster.Speed).Gossip
 	switch v := p.values; {
-	case describeCluster(wanted) != describeCluster(cluster):
+	case gossip != 0 && gossip != cluster.Timing.Gossip && p.options.Overrides.Has("gossip"):
 		why = "the script overrides these values, and starts the cluster " + describeCluster(cluster)
 	case s.sets("agree") && cluster.Agree() != v.Agree:
 		why = "nodes without a monitor always agree; want --vary agree with --monitor on, or only --vary monitor=on,off"
@@ -149,7 +138,7 @@ func (s *Sweep) rehearse(ctx context.Context, p *Point) (err error) {
 		}
 	}
 	c := p.rehearsal.Cluster
-	if err := cmp.Or(s.checkLabel(p, c), detectorcheck.Admit(ctx, c.Parameters, c.Alone())); err != nil {
+	if err := cmp.Or(s.checkLabel(p), detectorcheck.Admit(ctx, c.Parameters, c.Alone())); err != nil {
 		return err
 	}
 	p.defect, err = detectorcheck.Diagnose(ctx, c.Parameters, c.Alone())
@@ -178,7 +167,7 @@ func (s *Sweep) checkEffects() error {
 				a.name, describeCluster(s.Points[0].rehearsal.Cluster), a.variable)
 		case !matters:
 			return settings.Wrongf("--vary %s: all values give the same runs, want $%s in a line of the script that runs",
-				a.name, a.asVariable())
+				a.name, settings.Variable(a.name))
 		}
 		stride *= len(a.values)
 	}

@@ -12,7 +12,7 @@ import (
 func (p *Point) aboutOwnTimeouts() string {
 	c, d := p.rehearsal.Cluster, p.values.Choice
 	switch {
-	case p.row.replaced["fail"] == "":
+	case p.row.Axes["fail"] == "" || p.row.Axes["fail"] == "profile":
 	case d.Runs == detectors.Folder:
 		return "The timeouts of " + d.Label() + " follow its parameters, not T_fail."
 	case d.Runs == detectors.Memberlist:

@@ -5,11 +5,11 @@ import (
 	"maps"
 	"math"
 	"slices"
-	"strings"
 	"time"
 
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/commands/rerun"
+	"gossiprpc/harness/internal/commands/settings"
 	"gossiprpc/harness/scenario"
 )
 
@@ -17,38 +17,31 @@ import (
 func (s *Sweep) command(p *Point) func(seed uint64) string {
 	flags, arguments := rerun.OfExperiment(p.values), []string{"measure", p.script.argument}
 	for i, a := range s.axes {
-		if a.variable == "" && a.parameter {
-			continue // the protocol's name has it
-		}
-		arguments = append(arguments, "--vary="+a.name+"="+p.Settings[i])
-		if a.setting && a.name == "detector" && strings.Contains(p.Settings[i], ":") {
-			delete(flags, "PHI_THRESHOLD")
+		if a.variable != "" || !a.parameter { // the protocol's name has the other parameters
+			arguments = append(arguments, "--vary="+a.name+"="+p.Settings[i])
 		}
 	}
 	maps.DeleteFunc(flags, func(name, _ string) bool { return p.row.omits(name) })
-	// A row may owe its protocol and its beginning to the other rows: see giveWay and beginAlike.
-	if p.options.Protocol != p.values.Choice.Base() {
+	if p.options.Protocol != p.values.Choice.Base() { // see giveWay
 		flags["PROTOCOL"] = p.options.Protocol
 	}
+	return p.withDerived(flags).BySeed(arguments...)
+}
+
+// withDerived adds the flags for the beginning that a row owes to the others, and for the intervals that its cluster
+// line derives from config_files. A flag replaces an option such as fail=2*fail, so it needs the option's result.
+func (p *Point) withDerived(flags rerun.Settings) rerun.Settings {
 	if p.values.Begin == "" && p.options.Begin != "" {
 		flags["BEGIN"] = string(p.options.Begin)
 	}
-	for name, value := range p.derivedIntervals() {
-		flags[strings.ToUpper(name)] = value
-	}
-	return flags.BySeed(arguments...)
-}
-
-// derivedIntervals returns the intervals that the cluster line derives from config_files, as they are at speed 1.
-// A flag replaces an option such as fail=2*fail, so it must have the option's result and not the file's value.
-func (p *Point) derivedIntervals() map[string]string {
-	c, derived := p.rehearsal.Cluster, map[string]string{}
+	c := p.rehearsal.Cluster
 	for i, d := range []time.Duration{c.Timing.Heartbeat, c.Timing.Gossip, c.Timing.Fail} {
-		if name := intervals[i]; slices.Contains(p.row.relative, name) && p.values.Typed(strings.ToUpper(name)) != "" {
-			derived[name] = time.Duration(math.Ceil(float64(d) * c.Speed)).String()
+		name := settings.Variable(intervals[i])
+		if flags[name] != "" && c.BuildsOn(intervals[i]) && !slices.Contains(p.row.Passed, intervals[i]) {
+			flags[name] = time.Duration(math.Ceil(float64(d) * c.Speed)).String()
 		}
 	}
-	return derived
+	return flags
 }
 
 // reruns reports whether the user wants the runs of one seed kept, instead of tables.

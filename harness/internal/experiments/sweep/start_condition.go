@@ -40,8 +40,8 @@ func (s *Sweep) beginAlike(out io.Writer) {
 
 // clusterSpec returns the point's cluster, as far as it is known before the rehearsal.
 func (p *Point) clusterSpec() harness.ClusterSpec {
-	if _, cluster, ok := p.options.Planned(p.text); ok {
-		return cluster
+	if cluster, ok := p.options.Planned(p.text); ok {
+		return cluster.ClusterSpec
 	}
 	return harness.ClusterSpec{Parameters: p.values.Choice.Parameters, Nodes: p.values.Nodes}
 }

@@ -109,7 +109,7 @@ func tooMany(runs float64) error {
 // point resolves the settings with one value of each axis.
 func (s *Sweep) point(ctx context.Context, in settings.Input, values []string) (*Point, error) {
 	r := newRow(s.axes, values, s.given)
-	in = r.input(in)
+	in = r.input(in, values)
 	v, err := in.Plan("measure")
 	if err != nil {
 		return nil, withExample(err)
@@ -121,22 +121,11 @@ func (s *Sweep) point(ctx context.Context, in settings.Input, values []string) (
 	o.Unrecorded, o.Progress = true, scenario.Silent{}
 	p := &Point{Settings: values, FirstSeed: v.Seed, values: v, options: o}
 	p.text, p.row = in.Script, r
-	return p, cmp.Or(err, s.align(p))
-}
-
-// align applies the point's value of the axis align, if there is one.
-func (s *Sweep) align(p *Point) error {
-	i := slices.IndexFunc(s.axes, func(a axis) bool { return a.setting && a.name == alignAxis })
-	if i < 0 {
-		return nil
+	if value := r.Values[alignAxis]; value != "" && err == nil {
+		p.options.Overrides.From[alignAxis] = "--vary " + alignAxis
+		p.options.Overrides.Aligned, err = readAlign(value)
 	}
-	aligned, err := readAlign(p.Settings[i])
-	impose := p.options.Adjust
-	p.options.Adjust = func(spec *harness.ClusterSpec) {
-		impose(spec)
-		spec.Aligned = aligned
-	}
-	return err
+	return p, err
 }
 
 // Play checks the script with all values, carries out all runs, and shows the progress. Real clusters, except those of
@@ -205,11 +194,7 @@ func (s *Sweep) run(ctx context.Context, p *Point, i int) error {
 	o, seed := s.optionsOf(p), p.FirstSeed+uint64(i)
 	o.Variables = p.victims(seed)
 	maps.Copy(o.Variables, p.options.Variables)
-	cluster := new(harness.ClusterSpec)
-	o.Seed, o.Adjust = seed, func(spec *harness.ClusterSpec) {
-		p.options.Adjust(spec)
-		spec.Seed, cluster = seed, spec // a seed in the script would make all runs equal
-	}
+	o.Seed, o.Overrides.Seed = seed, seed
 	out, err := scenario.Run(ctx, o, p.script.file, p.text)
 	switch {
 	case errors.Is(err, scenario.ErrScript):
@@ -218,9 +203,6 @@ func (s *Sweep) run(ctx context.Context, p *Point, i int) error {
 		return errors.Join(err, ctx.Err())
 	case out.Took == 0 && out.Verdict != harness.Fail:
 		return settings.Wrongf("%s: no cluster has run: %s", s.describe(p, seed), strings.Join(out.Reasons, "; "))
-	}
-	if err := s.checkLabel(p, *cluster); err != nil {
-		return err
 	}
 	if p.Outcomes[i] = out; !s.reruns() && (faultless(out) || p.simulated()) {
 		return os.RemoveAll(out.Folder)

@@ -5,9 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -259,17 +259,14 @@ func (s *Sweep) write(out io.Writer) error {
 func (s *Sweep) recipe() []string {
 	p, isVariable := s.Points[0], func(a axis) bool { return a.variable != "" }
 	// Flags alone would leave the script's values in force, and its variables unset.
-	varies := !slices.Equal(p.text, p.script.text) || slices.ContainsFunc(s.axes, isVariable)
-	first := s.settings.Recipe(func(name string) bool {
+	varies := p.rehearsal.Cluster.ReplacesLine() || slices.Contains(p.row.Replaces, "protocol") ||
+		!slices.Equal(p.text, p.script.text) || slices.ContainsFunc(s.axes, isVariable)
+	flags := s.settings.Effective()
+	maps.DeleteFunc(flags, func(name, _ string) bool {
 		return varies && p.row.omits(name) || name == "LOSS" && !p.lossApplies() ||
-			name == "GOSSIP" && !p.rehearsal.UsesGossip()
+			name == "GOSSIP" && !p.rehearsal.Cluster.UsesGossip()
 	})
-	if begin := p.options.Begin; s.settings.Begin == "" && begin != "" {
-		first += " --begin=" + string(begin)
-	}
-	for name, value := range p.derivedIntervals() {
-		first = regexp.MustCompile(" --"+name+`=\S+`).ReplaceAllString(first, " --"+name+"="+value)
-	}
+	first := s.settings.Recipe(p.withDerived(flags))
 	if varies {
 		for i, a := range s.axes {
 			first += " " + commandhint.Path("--vary="+a.name+"="+p.Settings[i])

@@ -192,7 +192,7 @@ func (c *liveCluster) runScript(ctx context.Context) error {
 	o := c.options
 	c.following = func() error { return nil }
 	o.Opened = func(folder string) { c.follow(ctx, folder) }
-	if _, cluster, ok := o.Planned([]byte(text)); ok {
+	if cluster, ok := o.Planned([]byte(text)); ok {
 		o.Nodes = cluster.Nodes // for $NODES and $LAST
 	}
 	out, err := scenario.Run(ctx, o, websim.ScriptName, []byte(text))

@@ -86,7 +86,7 @@ func (c *Simulator) run(text string, yield func(time.Duration) bool) (out scenar
 		}
 		return nil
 	}}
-	if _, cluster, ok := o.Planned([]byte(text)); ok {
+	if cluster, ok := o.Planned([]byte(text)); ok {
 		o.Nodes = cluster.Nodes // for $NODES and $LAST
 	}
 	return scenario.Run(ctx, o, ScriptName, []byte(text))

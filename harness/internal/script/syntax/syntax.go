@@ -124,19 +124,6 @@ func (l Line) Column() int { return len([]rune(l.prefix)) + 1 }
 // Written returns the command in the letter case of the script, for error messages.
 func (l Line) Written() string { return l.written }
 
-// Quoted returns the command and the expanded arguments as a line of a script.
-func (l Line) Quoted() string {
-	var text strings.Builder
-	text.WriteString(l.Command)
-	for _, arg := range l.Args {
-		text.WriteString(" " + Quote(arg))
-	}
-	return text.String()
-}
-
-// Quote returns a value as one argument, in which no variable is expanded.
-func Quote(value string) string { return "'" + strings.ReplaceAll(value, "'", "''") + "'" }
-
 // ReplaceArgs returns the UTF-8 text of a script with other arguments in its line l. Line numbers stay.
 func ReplaceArgs(text []byte, l Line, args []string) []byte {
 	if slices.Equal(args, l.Args) {
