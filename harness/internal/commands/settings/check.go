@@ -14,25 +14,25 @@ import (
 	"gossiprpc/harness/internal/backend/usernode"
 	"gossiprpc/harness/internal/detectors"
 	"gossiprpc/harness/internal/support/targets"
-	"gossiprpc/harness/sim"
 )
 
-// ofOtherProgram reports whether a variable has a setting's name but belongs to another program, such as
-// MONITOR=HDMI-1 of a desktop. The commands that start one cluster ignore it, with a note in case it is a slip.
-func (t target) ofOtherProgram(e rawValue) bool {
-	one := strings.HasPrefix(t.name, targets.Scenarios) || t.name == "lab" || t.name == "advise"
-	switch value := e.text; e.as {
-	case "MONITOR":
-		return one && strings.ContainsAny(value, "0123456789") && len(value) > 1
-	case "DELAY":
-		_, err := time.ParseDuration(value)
-		_, notOurs := sim.ParseDelay(value)
-		return (one || t.name == "demo") && err != nil && notOurs != nil
-	case "PROFILE":
-		_, ours := protocol.ProfileTiming(strings.ToLower(value))
-		return !ours
+// isForeign reports whether a variable has a setting's name but belongs to another program, such as MONITOR=HDMI-1 of
+// a desktop. MONITOR=of and DELAY=-1s are more likely slips.
+func (t target) isForeign(s setting, e rawValue) bool {
+	strict := slices.Contains(strings.Split(s.Tag.Get("strict"), ","), t.name)
+	if e.as != s.variable() || s.Tag.Get("foreign") == "" || strict {
+		return false
 	}
-	return false
+	switch _, err := time.ParseDuration(e.text); {
+	case e.as == "MONITOR":
+		return strings.ContainsAny(e.text, "0123456789") && len(e.text) > 1
+	case e.as == "PROFILE":
+		_, ours := protocol.ProfileTiming(strings.ToLower(e.text))
+		return !ours
+	case e.as == "DELAY" && err == nil:
+		return false
+	}
+	return !s.read(new(allFields), e.text)
 }
 
 // complete checks the values that tags cannot describe, and derives the fields that have no setting of their own.

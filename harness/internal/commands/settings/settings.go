@@ -121,18 +121,17 @@ func (in Input) resolve(t target, script script) (Values, error) {
 		if value := in.Row.Values[s.flag]; value != "" {
 			e = rawValue{as: "--" + s.flag, text: value}
 		}
-		if e.as != "" && !e.isFlag() && t.declared && !t.Uses(name) && !t.ofOtherProgram(e) {
-			all.noteUndeclared(e)
-		}
-		if !e.isFlag() && (!t.reads(name) || t.ofOtherProgram(e)) {
-			if t.reads(name) && t.Uses(name) {
+		if t.isForeign(s, e) {
+			if t.reads(name) && t.Uses(name) { // it may be a slip
 				all.warnings = append(all.warnings, fmt.Sprintf("%s is ignored: want %s", e, t.allowed(s)))
 			}
-			continue
-		}
-		if t.isLenient(e.as) && !s.read(new(allFields), e.text) {
-			all.warnings = append(all.warnings, fmt.Sprintf("%s is ignored: want %s", e, t.allowed(s)))
 			e = rawValue{}
+		}
+		if e.as != "" && !e.isFlag() && t.declared && !t.Uses(name) {
+			all.noteUndeclared(e)
+		}
+		if !e.isFlag() && !t.reads(name) {
+			continue
 		}
 		all.typed[name] = e
 		if e.as == "" {

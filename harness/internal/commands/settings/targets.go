@@ -33,8 +33,6 @@ func (t target) needsMonitor() bool {
 	return t.name == "lab" || t.name == "scenario:extra" || t.name == "swarm:up"
 }
 
-func (t target) isLenient(name string) bool { return slices.Contains(strings.Fields(t.Lenient), name) }
-
 func (t target) reads(name string) bool { return !slices.Contains(restricted, name) || t.hasFlag(name) }
 
 func (t target) defaultOf(s setting) string {

@@ -19,6 +19,7 @@ var samples = map[string]string{
 	"BACKEND": "local", "NODE": "./mine_{port}", "BEGIN": "joined", "SEED": "3", "DEATH": "power", "SIZES": "8",
 	"TOGETHER": "2", "BYTES": "100", "PER_POD": "2", "FIRST_PORT": "20000", "PHI_THRESHOLD": "3", "PROFILE": "lan",
 	"HEARTBEAT": "2s", "GOSSIP": "2s", "FAIL": "60s", "MONITOR": "on", "KEY": "new",
+	"STALL": "90s", "OUTAGE": "90s", "QUORUM": "3", "PAUSE": "3s", "RACKS": "2",
 }
 
 func TestEveryTargetUsesOrNamesEverySetting(t *testing.T) {

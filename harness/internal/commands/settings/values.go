@@ -18,7 +18,9 @@ import (
 //
 //   - want describes the valid values, for error messages;
 //   - range has the limits of a number, a duration, or each number in a list;
-//   - unset says what happens without a value, if no default says it.
+//   - unset says what happens without a value, if no default says it;
+//   - foreign marks a variable that other software may use too, so that an invalid value is ignored. Every new setting
+//     that a scenario parses needs it. strict lists the targets that still refuse such a value.
 type Values struct {
 	Nodes   int     `default:"8" range:"4 to 10000" want:"a number of nodes"` // two can die, and two agree
 	Speed   float64 `default:"1" range:"0.01 to 100" want:"a number"`
@@ -40,7 +42,7 @@ type Values struct {
 	Page  bool   `name:"live-page" default:"on" want:"on or off"`
 	Agree bool   `default:"off" want:"on or off"`
 
-	KeepCluster bool `type:"switch" default:"off" want:"on or off"`
+	KeepCluster bool `type:"switch" default:"off" want:"on or off" foreign:"ignored"`
 
 	Death string `unset:"crash" want:"crash or power"`
 
@@ -65,13 +67,13 @@ type Values struct {
 
 	Conditions string `unset:"all but hang" want:"a list of faults such as crash,loss"`
 	Details    bool   `default:"off" want:"on or off"`
-	Together   int    `unset:"chosen to suit the machine" range:"1 to 32" want:"a number of clusters"`
+	Together   int    `unset:"chosen to suit the machine" range:"1 to 32" want:"a number of clusters" foreign:"ignored" strict:"compare"`
 
-	Delays sim.Delay     `name:"delay" default:"1ms" want:"${delay}"`
+	Delays sim.Delay     `name:"delay" default:"1ms" want:"${delay}" foreign:"ignored" strict:"measure,compare,gossiprpc advise"`
 	Delay  time.Duration // the mean of Delays
 	Within time.Duration `default:"30s" range:"1s to 1h" want:"a duration"`
-	Pause  time.Duration `unset:"none" range:"10ms to 1h" want:"a duration"`
-	Racks  int           `unset:"none" range:"2 to 512" want:"a number of racks"`
+	Pause  time.Duration `unset:"none" range:"10ms to 1h" want:"a duration" foreign:"ignored" strict:"gossiprpc advise"`
+	Racks  int           `unset:"none" range:"2 to 512" want:"a number of racks" foreign:"ignored" strict:"gossiprpc advise"`
 	Calm   time.Duration `default:"20s" range:"1s or more" want:"a duration"`
 
 	FalseAlarms float64 `default:"1" range:"0.01 to 1000" want:"a number"`
@@ -116,18 +118,18 @@ type allFields struct {
 
 	Rule string `name:"detector" default:"timeout" want:"timeout or phi"`
 
-	Profile string `unset:"original, but lan with the Go library" want:"original or lan"`
+	Profile string `unset:"original, but lan with the Go library" want:"original or lan" foreign:"ignored"`
 
 	Heartbeat time.Duration `unset:"${heartbeat}" range:"10ms to 24h" want:"a duration"`
 	Gossip    time.Duration `unset:"${gossip}" range:"10ms to 24h" want:"a duration"`
 	Fail      time.Duration `unset:"${fail}" range:"10ms to 24h" want:"a duration"`
 
-	Stall  time.Duration `unset:"3 times T_fail for library, else T_fail" range:"10ms to 24h" want:"a duration"`
-	Outage time.Duration `unset:"STALL if set, else T_fail; for library 1.25 times T_fail, or 3 times with QUORUM" range:"10ms to 24h" want:"a duration"`
-	Quorum int           `unset:"none" range:"0 to 1024" want:"a number of nodes"`
+	Stall  time.Duration `unset:"3 times T_fail for library, else T_fail" range:"10ms to 24h" want:"a duration" foreign:"ignored"`
+	Outage time.Duration `unset:"STALL if set, else T_fail; for library 1.25 times T_fail, or 3 times with QUORUM" range:"10ms to 24h" want:"a duration" foreign:"ignored"`
+	Quorum int           `unset:"none" range:"0 to 1024" want:"a number of nodes" foreign:"ignored"`
 
 	Seeds   string `default:"1-10000" want:"FROM-TO, two whole numbers, 1 or more"`
-	Monitor bool   `unset:"on, but off if the protocol needs none, like swim" want:"on or off"`
+	Monitor bool   `unset:"on, but off if the protocol needs none, like swim" want:"on or off" foreign:"ignored" strict:"demo,measure,chaos,gossiprpc advise"`
 
 	flagsOnly bool // the intervals in config_files do not apply
 }

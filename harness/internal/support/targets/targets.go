@@ -24,9 +24,6 @@ type Target struct {
 	Variables string
 	// Defaults has NAME=value for each default that differs from the usual one.
 	Defaults string
-	// Lenient lists variables with common names. Another program may own them, so an
-	// invalid value gets a note instead of an error.
-	Lenient string
 	// MayBeZero lists the settings that the value 0 turns off, although it is outside their range.
 	MayBeZero string
 	// Script is the built-in script that the target always runs, if any.
@@ -78,15 +75,14 @@ const (
 
 // scenario adds what all targets that run scripts have in common.
 func scenario(t Target) Target {
-	t.Flags, t.Variables, t.Defaults, t.Lenient = scenarioFlags+runFlags, "DETAILS"+bases, "LOSS=0", runFlags
-	t.JUnit = true
+	t.Flags, t.Variables, t.Defaults, t.JUnit = scenarioFlags+runFlags, "DETAILS"+bases, "LOSS=0", true
 	return t
 }
 
 var all = map[string]Target{
 	"demo": {
 		Flags: scenarioFlags + " KEEP_CLUSTER", Variables: "DETAILS" + bases, Defaults: "BEGIN=joined LOSS=0",
-		Lenient: "KEEP_CLUSTER", Script: "demo", Monitored: true, JUnit: true,
+		Script: "demo", Monitored: true, JUnit: true,
 	},
 	Scenarios:        scenario(Target{}),
 	"scenario:demo":  scenario(Target{Monitored: true}),
@@ -94,7 +90,7 @@ var all = map[string]Target{
 	"scenario:words": {},
 	"interop:mixed": {
 		Flags: "PROTOCOL DETAILS TOGETHER DEATH", Variables: "NODES SPEED SEED FRESHNESS RUNS IMAGE PREFIX",
-		Lenient: "TOGETHER", JUnit: true,
+		JUnit: true,
 	},
 	"lab": {
 		Flags: clusterFlags + " RUNS", Variables: "BEGIN" + bases, Defaults: "PROTOCOL=brr BACKEND=local LOSS=0",
