@@ -6,14 +6,16 @@ import (
 	"gossiprpc/gossipnode/detector"
 )
 
-func TestReadDetector(t *testing.T) {
+func TestTheOptionDetectorKeepsAThresholdThatIsSet(t *testing.T) {
 	set := detector.Settings{Rule: detector.Phi, Threshold: 3}
-	for text, want := range map[string]string{"phi": "phi 3", "phi:1.5": "phi 1.5", "timeout": "timeout"} {
-		if got, err := readDetector(text, set); err != nil || got.String() != want {
-			t.Errorf("%s: %v, %v, want %s", text, got, err, want)
+	for _, c := range []struct {
+		set          detector.Settings
+		option, want string
+	}{{set, "phi", "phi 3"}, {set, "phi:1.5", "phi 1.5"}, {set, "timeout", "timeout"}, {option: "phi", want: "phi 2"}} {
+		o := DefaultOptions()
+		o.Detector = c.set
+		if got, ok := o.Planned([]byte("cluster 4 brr detector=" + c.option)); !ok || got.Detector.String() != c.want {
+			t.Errorf("%v with %s: %v (accepted: %t), want %s", c.set, c.option, got.Detector, ok, c.want)
 		}
-	}
-	if got, err := readDetector("phi", detector.Settings{}); err != nil || got.String() != "phi 2" {
-		t.Errorf("without a setting: %v, %v, want phi 2", got, err)
 	}
 }
