@@ -42,6 +42,13 @@ func TestSWIMTakesAGossipIntervalWithAShortTFail(t *testing.T) {
 	ran(t, "scenario --backend=sim --seed=1 --heartbeat=200ms --gossip=1s --fail=2s "+deathIn(t, "4 swim"))
 }
 
+func TestAGossipIntervalThatTheScriptOverridesIsRefusedUnderSWIM(t *testing.T) {
+	r := tryScript(t, "scenario", "cluster 4 swim gossip=1s; sleep 2*gossip", "--gossip 2s")
+	if !wrongUse(r.err) || !strings.Contains(r.err.Error(), "cluster line overrides it") {
+		t.Errorf("%v, want a refusal", r.err)
+	}
+}
+
 func TestALargeClusterNeverGetsAMonitorByItself(t *testing.T) {
 	plan := func(flags string) (settings.Values, error) {
 		in := settings.From(strings.Fields(flags))

@@ -27,7 +27,8 @@ func (c Cluster) Idle(setting string) string {
 	case setting == "align" && !c.Aligned && !c.HasRounds():
 		return c.Protocol.Name + " has no gossip rounds; leave it out"
 	case setting == "freshness" && c.Freshness == protocol.Emission && !relays():
-		return c.Protocol.Name + " resets no timeout for relayed heartbeats; leave it out, or choose a protocol such as brr"
+		return c.Protocol.Name + " resets no timeout for relayed heartbeats; leave it out, or choose a " +
+			"protocol such as brr"
 	case setting == "phi-threshold" && c.Detector.Rule != detector.Phi:
 		return "only the detector phi has a threshold; add DETECTOR=phi"
 	case detectors.IsVoting(setting) && !c.NodesVote():

@@ -45,7 +45,8 @@ func (s *Sweep) experiment() description.Experiment {
 func (s *Sweep) settingsOf(p *Point) description.Settings {
 	c, v := p.rehearsal.Cluster, p.values
 	all := description.Of(c.ClusterSpec, v.Choice.Runs != detectors.Folder, p.options.Backend.Name(), v)
-	if all["protocol"] = c.Program.Base(); slices.ContainsFunc(s.axes, func(a axis) bool { return a.parameter }) {
+	all["protocol"] = c.Program.Base()
+	if slices.ContainsFunc(s.axes, func(a axis) bool { return a.parameter }) {
 		all["protocol"] = s.withoutVaried(s.given.Choice.Base()) // the labels have the parameters that vary
 	}
 	if !v.Foreign() {

@@ -159,7 +159,7 @@ func (r *row) findReplaced(lines []syntax.Line, protocol string) {
 	})
 	flag, _ := detectors.Parse(protocol) // the settings and the run report invalid names
 	for _, l := range lines {
-		// A flag that only repeats the line's protocol keeps its suffixes, because the files NAME-how.txt have such a flag.
+		// A flag that only repeats the line's protocol keeps its suffixes, because NAME-how.txt has such a flag.
 		own, _ := detectors.Parse(l.Args[1])
 		repeats := len(flag.Suffixes) == 0 && strings.Split(flag.Base(), ":")[0] == strings.Split(own.Base(), ":")[0]
 		if !strings.Contains(l.Args[1], "$") && (r.Values["protocol"] != "" || r.given.Given("PROTOCOL") && !repeats) {
@@ -169,7 +169,7 @@ func (r *row) findReplaced(lines []syntax.Line, protocol string) {
 			setting, _, _ := strings.Cut(option, "=")
 			byProtocol := r.Axes[setting] == "protocol" && slices.Contains(r.Replaces, setting)
 			if byProtocol && !hasSuffix(r.Values["protocol"], setting) {
-				r.Values[setting] = withoutSuffix[setting] // the row's own command lacks the other values, so it needs a flag
+				r.Values[setting] = withoutSuffix[setting] // as a flag, for the command that repeats only this row
 			}
 		}
 	}
