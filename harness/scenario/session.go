@@ -116,6 +116,7 @@ func (s *Session) During(do func()) error {
 // Until watches the monitor's verdicts until done returns true. If that takes longer than limit, the error
 // [harness.Blames] the cluster. what, and the detail that done returns, are texts for people.
 func (s *Session) Until(what string, limit time.Duration, done func() (ok bool, detail string, err error)) error {
+	s.run.findings.countExpectation()
 	return s.run.poller.until(what, limit, done)
 }
 

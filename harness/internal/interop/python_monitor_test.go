@@ -36,7 +36,7 @@ func (c otherMatrixCluster) SuspectMatrix(context.Context) ([][]int, error) { re
 // The simulator stands in for the Python monitor here.
 func TestTheFolderHasTheVerdictOnAPythonMonitor(t *testing.T) {
 	for want, backend := range map[harness.Verdict]harness.Backend{
-		harness.Fail: &otherMatrix{}, harness.Unknown: &otherMatrix{err: errors.New("busy")},
+		harness.Pass: &sim.Backend{}, harness.Fail: &otherMatrix{}, harness.Unknown: &otherMatrix{err: errors.New("busy")},
 	} {
 		o := DefaultOptions()
 		o.Runs, o.Start = t.TempDir(), func(Mix) harness.Backend { return backend }
