@@ -42,7 +42,7 @@ type unansweredPeriod struct {
 	lastCall time.Time
 	// triedAt is the start of the first call that the node's machine could make. It is usually the same as since.
 	triedAt time.Time
-	// exhaustedAt is when a call last failed or waited for lack of a descriptor. The wait begins no earlier.
+	// exhaustedAt is when a call last failed or waited for lack of a descriptor. triedAt is set no earlier.
 	exhaustedAt time.Time
 	// listed is the latest period in which the member kept calling the node, or callers kept listing it as alive. presentAt
 	// is the end of the latest one that has counted: see [State.listed].

@@ -25,15 +25,18 @@ type slowSplit struct {
 	before time.Duration
 	// recovers is set if the round trips are quick again from the split on.
 	recovers bool
+	// patience multiplies the default T_fail and the round trip.
+	patience time.Duration
 	seed     uint64
 }
 
-// run returns the times from the split until the last member of the small side stops being ready, and until the first
-// verdict about any of them. Neither is longer than the guarantee.
-func (s slowSplit) run(t *testing.T) (stopped, declared time.Duration) {
+// run checks that all members of the small side stop being ready before the first verdict, which must come in time.
+func (s slowSplit) run(t *testing.T) {
 	t.Helper()
 	c := simtest.Config(t, "library")
 	c.Nodes, c.Judges, c.Seed, c.Quorum = s.size, harness.NodesAlone, s.seed, s.size/2+1
+	c.Timing.Fail *= s.patience
+	limit := s.patience * guarantee(s.size)
 	w, r := simtest.World(t, c), rand.New(rand.NewPCG(s.seed, 0))
 	all := slices.Clone(w.Nodes())
 	slices.SortFunc(all, func(a, b string) int { return cmp.Compare(w.Address(a), w.Address(b)) })
@@ -44,7 +47,7 @@ func (s slowSplit) run(t *testing.T) (stopped, declared time.Duration) {
 	setRoundTrip := func(d time.Duration) {
 		for i, a := range all[:s.slow] {
 			for _, b := range all[:i] {
-				w.SetDistance(a, b, d)
+				w.SetDistance(a, b, s.patience*d)
 			}
 		}
 	}
@@ -60,7 +63,7 @@ func (s slowSplit) run(t *testing.T) (stopped, declared time.Duration) {
 		setRoundTrip(0)
 	}
 	small, began := all[:s.small], w.Elapsed()
-	stopped, declared = 0, guarantee(s.size)
+	stopped, declared := time.Duration(0), limit
 	w.Observe(sim.Hooks{Step: func(step sim.Step) {
 		if slices.Contains(small, step.Name) && step.Node.Library.Ready() {
 			stopped = step.At - began
@@ -72,8 +75,10 @@ func (s slowSplit) run(t *testing.T) (stopped, declared time.Duration) {
 		}
 	}})
 	w.Partition(small)
-	w.RunUntil(func() bool { return w.Elapsed()-began > max(declared, stopped)+time.Second }, guarantee(s.size))
-	return stopped, declared
+	w.RunUntil(func() bool { return w.Elapsed()-began > max(declared, stopped)+time.Second }, limit)
+	if stopped >= declared || declared == limit {
+		t.Errorf("%+v: the small side is ready until %v, and the first verdict comes after %v", s, stopped, declared)
+	}
 }
 
 func drawSlowSplit(seed uint64, most int) slowSplit {
@@ -84,16 +89,14 @@ func drawSlowSplit(seed uint64, most int) slowSplit {
 	s.slow = []int{s.small, s.small, s.small + r.IntN(s.size-s.small), s.size}[r.IntN(4)]
 	s.roundTrip = []time.Duration{0, 100, 190, 300, 398, 398}[r.IntN(6)] * time.Millisecond
 	s.before = []time.Duration{0, 1, 500, 2000, 8000}[r.IntN(5)] * time.Millisecond
+	s.patience = time.Duration(1 + r.IntN(2))
 	return s
 }
 
 func TestTheSmallSideStopsFirstAlsoIfAnswersAreSlow(t *testing.T) {
 	needs.Seconds(t)
 	needs.NoRaceDetector(t)
-	for seed := range needs.BySize[uint64](16, 60) {
-		s := drawSlowSplit(seed, needs.BySize(40, 101))
-		if stopped, declared := s.run(t); stopped >= declared || declared == guarantee(s.size) {
-			t.Errorf("%+v: the small side is ready until %v, and the first verdict comes after %v", s, stopped, declared)
-		}
+	for seed := range needs.BySize[uint64](40, 60) {
+		drawSlowSplit(seed, needs.BySize(24, 101)).run(t)
 	}
 }

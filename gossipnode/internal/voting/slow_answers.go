@@ -13,11 +13,15 @@ import (
 // nothing about other peers, so each peer has its own answer time. Or the machines may be busy, which delays all
 // answers. The gossiper's lag estimates this delay.
 
-// lag returns that estimate. Without an overload it is at most a heartbeat, because the network may have become slower.
+// slowestAnswer returns the longest time that a call takes without an overload. The guarantee allows round trips of
+// T_fail/5, and a call on a new connection with TLS needs three.
+func (n *Voter) slowestAnswer() time.Duration { return n.timing.Fail * 2 / 3 }
+
+// lag returns the estimate. Without an overload it adds at most slowestAnswer to an answerWindow.
 func (n *Voter) lag() time.Duration {
 	lag, _ := n.gossiper.Lag()
 	if !n.overloaded() {
-		return min(lag, n.timing.Heartbeat)
+		return min(lag, n.slowestAnswer()/4)
 	}
 	return lag
 }
@@ -37,7 +41,7 @@ func (n *Voter) noteAnswerTime(c call) {
 	last, known := n.quickest[c.To]
 	took := n.clock - c.At
 	slower := known && took > n.answerTime(c.To)+n.timing.Heartbeat
-	if !c.unreached && (took > catalog.AnswerWait(n.timing) || slower && n.overloaded()) {
+	if !c.unreached && (took > n.slowestAnswer() || slower && n.overloaded()) {
 		n.overloadedUntil = n.clock + n.stall
 	}
 	if !known || took <= last.took || n.clock-last.at > quickestLasts*n.timing.Fail {
@@ -71,7 +75,7 @@ func (n *Voter) lateAfter(peer gossip.Address) time.Duration {
 	return max(catalog.AnswerWait(n.timing), n.answerWindow(peer))
 }
 
-// overloaded reports whether an answer has taken longer than any round trip that the guarantee allows. Silent members are
+// overloaded reports whether an answer has taken longer than slowestAnswer. Silent members are
 // then likely to be busy too, so the node makes only a few calls at a time. The overload lasts until no answer has been
 // a heartbeat slower than usual for Stall, because each burst of calls would prolong it.
 func (n *Voter) overloaded() bool { return n.clock < n.overloadedUntil }
@@ -129,7 +133,7 @@ func (n *Voter) congested() bool {
 		}
 		due := n.clock-c.At+n.timing.Heartbeat/2 >= n.answerTime(c.To)
 		silent := n.state.Doubtful(c.To) || !n.overloaded() && (c.expectsSilence || n.state.Missing(c.To))
-		if due && (!silent || n.lag() > n.timing.Heartbeat) {
+		if due && (!silent || n.overloaded() && n.lag() > n.timing.Heartbeat) {
 			waiting++
 		}
 	}

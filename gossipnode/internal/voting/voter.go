@@ -79,13 +79,13 @@ func newVoter(core protocol.Core, c catalog.Config, now time.Time, quiet *Quiet)
 }
 
 // takeover returns how long the library's verdicts wait for the small side of a partition. A user who sets a shorter
-// Outage has given up that order. A step is a round, and the call that takes its gossip to a distant member.
+// Outage has given up that order. A step is a round, and the way to a distant member on a new connection with TLS.
 func takeover(c catalog.Config, library bool) agreement.Takeover {
 	one := catalog.OrderlyOutage(c.Timing)
 	if !library || c.Quorum == 0 || c.Outage < one {
 		return agreement.Takeover{}
 	}
-	return agreement.Takeover{One: one, Step: c.Timing.Gossip + c.Timing.Fail/4}
+	return agreement.Takeover{One: one, Step: c.Timing.Gossip + c.Timing.Fail/2}
 }
 
 // instant converts a reading of n.clock to a time.Time.
