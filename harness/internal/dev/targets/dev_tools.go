@@ -8,7 +8,6 @@ import (
 	"gossiprpc/harness/internal/commands/settings"
 	"gossiprpc/harness/internal/dev/mutants"
 	"gossiprpc/harness/internal/dev/publish"
-	"gossiprpc/harness/internal/experiments/scale"
 )
 
 // devTool is a maintainers' command that the target dev runs.
@@ -19,9 +18,6 @@ type devTool struct {
 }
 
 var devTools = []devTool{
-	{"against NODES|library", "compares us with hashicorp/memberlist", func(c mageTargetInput) error {
-		return scale.Race(c, c.out, c.in, c.args[0])
-	}},
 	{"lab:pictures", "makes docs/pictures; needs Chromium", func(c mageTargetInput) error {
 		return command(c, c.out, nil, "go", "run", "./harness/internal/dev/pictures/take")
 	}},

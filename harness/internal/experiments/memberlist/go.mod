@@ -2,15 +2,13 @@ module gossiprpc/harness/internal/experiments/memberlist
 
 go 1.27.0
 
-require (
-	github.com/hashicorp/go-metrics v0.7.0
-	github.com/hashicorp/memberlist v0.7.0
-)
+require github.com/hashicorp/memberlist v0.7.0
 
 require (
 	github.com/google/btree v1.1.3 // indirect
 	github.com/hashicorp/errwrap v1.1.0 // indirect
 	github.com/hashicorp/go-immutable-radix v1.3.1 // indirect
+	github.com/hashicorp/go-metrics v0.7.0 // indirect
 	github.com/hashicorp/go-msgpack/v2 v2.1.5 // indirect
 	github.com/hashicorp/go-multierror v1.1.1 // indirect
 	github.com/hashicorp/go-sockaddr v1.0.7 // indirect

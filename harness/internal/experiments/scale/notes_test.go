@@ -14,16 +14,13 @@ func TestUnusedSettingsGetANote(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel() // the notes come before the build, which then fails
 	unused := []string{"LOSS=0.5", "BACKEND=docker", "IMAGE=other"}
-	in := settings.From(unused)
 	var out strings.Builder
-	for _, err := range []error{Grow(ctx, &out, in, "rr", "8,9"), Race(ctx, &out, in, "8"), Race(ctx, &out, in, "library")} {
-		if err == nil {
-			t.Error("a target has run in spite of its context")
-		}
+	if err := Grow(ctx, &out, settings.From(unused), "rr", "8,9"); err == nil {
+		t.Error("the target has run in spite of its context")
 	}
 	for _, pair := range unused {
-		if strings.Count(out.String(), "note: "+pair) != 3 {
-			t.Errorf("want one note about %s from each target:\n%s", pair, &out)
+		if strings.Count(out.String(), "note: "+pair) != 1 {
+			t.Errorf("want one note about %s:\n%s", pair, &out)
 		}
 	}
 }

@@ -127,11 +127,6 @@ var all = map[string]Target{
 		Flags: "FRESHNESS SPEED", Detectors: GossipOnly,
 		Variables: "PROTOCOL NODES HEARTBEAT GOSSIP FAIL SEED RUNS CALM BACKEND IMAGE CONTEXT PER_POD",
 	},
-	"against": {
-		Flags: "FRESHNESS", Variables: "PROTOCOL NODES SEED RUNS CALM", Defaults: "PROTOCOL=brr REPEAT=1",
-		Detectors: GossipOnly,
-	},
-	"against library": {Variables: "SIZES REPEAT CALM", Defaults: "REPEAT=1"},
 	"figures": {
 		Variables: "FIGURES SEED REPEAT SPEED LOSS SIZES", Defaults: "SEED=1 SIZES=4,8,16,32,64,128,256,512",
 		Detectors: GossipOnly,

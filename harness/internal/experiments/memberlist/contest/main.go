@@ -1,5 +1,6 @@
 // Command contest is a member of a group of hashicorp/memberlist, for gossiprpc compare and for scenarios. It
 // has the LAN defaults. Its log has the same lines about verdicts as a node with --agree.
+// It is in a module of its own, so that the main module does not depend on memberlist.
 //
 // Each line of its standard input is JSON. It says which faults the network has from now on, and whom the
 // member joins: {"loss":0.05,"to":["127.0.0.1:7001"],"from":[],"join":["127.0.0.1:7002"]}. The member ends
