@@ -120,15 +120,15 @@ func TestLargeRuns(t *testing.T) {
 }
 
 func TestCompare(t *testing.T) {
-	at := caseSettings{"sim", "rr", protocol.Arrival, scenario.AtRest, 1, 8, 1}
-	there := at
-	there.Backend = "local"
-	simulated := summarise([]caseRun{{caseSettings: at, Measured: 9}, {caseSettings: at, Measured: 11}})
-	g := compare([]caseRun{
-		{caseSettings: there, Measured: 11.1},
-		{caseSettings: there, Measured: 14},
-		{caseSettings: there, Measured: math.NaN()},
-	}, simulated)
+	took := func(times ...time.Duration) []*caseSeries {
+		c := &caseSeries{Histories: make(trial.Histories, len(times))}
+		for _, d := range times {
+			c.outcomes = append(c.outcomes, scenario.Outcome{Cases: []scenario.CaseResult{{Measured: d}}})
+		}
+		c.outcomes = append(c.outcomes, scenario.Outcome{}) // a run that has not finished
+		return []*caseSeries{c}
+	}
+	g := compare(took(11100*time.Millisecond, 14*time.Second), took(9*time.Second, 11*time.Second))
 	if g.Runs != 2 || g.Inside != 1 || math.Abs(g.Signed.Mean-2.55) > 1e-9 {
 		t.Errorf("%+v", g)
 	}

@@ -43,22 +43,18 @@ type realVsSimulated struct {
 // slack is how many seconds the harness's polling and the machine's other processes may add.
 const slack = 0.2
 
-// compare compares real runs with the simulated ones of the same points.
-func compare(real []caseRun, simulated []caseSummary) realVsSimulated {
+// compare compares each series of real runs with the simulated one at the same index.
+func compare(real, simulated []*caseSeries) realVsSimulated {
 	var g realVsSimulated
 	var signed []float64
-	for _, r := range real {
-		for _, s := range simulated {
-			at := r.caseSettings
-			at.Backend = s.Backend
-			if at != s.caseSettings || math.IsNaN(r.Measured) {
-				continue
-			}
+	for i, c := range real {
+		band := trial.Mean(simulated[i].seconds())
+		for _, took := range c.seconds() {
 			g.Runs++
-			if r.Measured >= s.Seconds.Low-slack && r.Measured <= s.Seconds.High+slack {
+			if took >= band.Low-slack && took <= band.High+slack {
 				g.Inside++
 			}
-			signed = append(signed, r.Measured-s.Seconds.Mean)
+			signed = append(signed, took-band.Mean)
 		}
 	}
 	g.Signed = trial.Mean(signed)
@@ -72,26 +68,18 @@ func Real(ctx context.Context, out io.Writer, s RealOptions) error {
 	if err != nil {
 		return err
 	}
-	var points []caseSettings
-	for _, name := range s.Protocols {
-		for _, c := range s.Cases {
-			for _, n := range s.Nodes {
-				points = append(points, caseSettings{"sim", name, protocol.Arrival, s.Begin, c, n, s.Speed})
-			}
-		}
-	}
+	simulated, real := s.cases(sim.Backend{}, s.Simulated), s.cases(s.Backend, s.Repeat)
 	screen := terminal.On(out)
-	jobs, band := s.caseJobs(sim.Backend{}, points, s.Simulated, scratch)
-	if err := trial.Work(ctx, screen, "simulated", jobs); err != nil {
+	if err := trial.Work(ctx, screen, "simulated", caseJobs(simulated, scratch)); err != nil {
 		return err
 	}
 	// Run one cluster after the other: clusters that share a machine would slow each other down.
-	jobs, real := s.caseJobs(s.Backend, points, s.Repeat, scratch)
+	jobs := caseJobs(real, scratch)
 	for i := range jobs {
 		jobs[i].Weight = 1
 	}
 	stopped := trial.WorkLimited(ctx, screen, s.Backend.Name(), jobs, 1)
-	if real = finished(real); len(real) == 0 {
+	if len(real[0].Histories) == 0 {
 		return stopped
 	}
 	printFailed(screen, real)
@@ -100,14 +88,29 @@ func Real(ctx context.Context, out io.Writer, s RealOptions) error {
 	}
 	if stopped != nil {
 		file := filepath.Join(s.Folder, "real-partial.csv")
-		fmt.Fprintf(screen, "partial: %s has the %d of %d real runs that had finished\n", file, len(real), len(jobs))
-		return errors.Join(stopped, writeCases(file, slices.Concat(summarise(band), summarise(real))))
+		fmt.Fprintf(screen, "partial: %s has the real runs that had finished\n", file)
+		return errors.Join(stopped, writeCases(file, slices.Concat(simulated, real)))
 	}
-	return s.report(screen, real, summarise(band))
+	return s.report(screen, real, simulated)
 }
 
-func (s RealOptions) report(out io.Writer, real []caseRun, simulated []caseSummary) error {
-	if err := writeCases(filepath.Join(s.Folder, "real.csv"), slices.Concat(simulated, summarise(real))); err != nil {
+// cases returns the series on a backend.
+func (s RealOptions) cases(b harness.Backend, runs int) (all []*caseSeries) {
+	for _, t := range s.trials(0, 0) {
+		if t.Freshness != protocol.Arrival || !slices.Contains(s.Protocols, t.Protocol.Name) {
+			continue
+		}
+		for _, number := range s.Cases {
+			for _, t.Nodes = range s.Nodes {
+				all = append(all, s.newCase(b, t, number, s.Begin, runs))
+			}
+		}
+	}
+	return all
+}
+
+func (s RealOptions) report(out io.Writer, real, simulated []*caseSeries) error {
+	if err := writeCases(filepath.Join(s.Folder, "real.csv"), slices.Concat(simulated, real)); err != nil {
 		return err
 	}
 	g := compare(real, simulated)
@@ -129,17 +132,18 @@ func (s RealOptions) report(out io.Writer, real []caseRun, simulated []caseSumma
 		for _, name := range s.Protocols {
 			d := panel{title: fmt.Sprintf("%s, case %d", name, c), x: "nodes", y: "seconds to the result", logX: true}
 			within := series{name: "simulated: range and mean", colour: blue, line: true, band: true}
-			for _, q := range simulated {
-				if q.Case == c && q.Protocol == name {
-					within.points = append(within.points,
-						dot{x: float64(q.Nodes), y: q.Seconds.Mean, low: q.Seconds.Low, high: q.Seconds.High})
-					d.ticksX = append(d.ticksX, float64(q.Nodes))
-				}
-			}
 			dots := series{name: "real", colour: orange, glyph: draw.CircleGlyph{}}
-			for _, r := range real {
-				if r.Case == c && r.Protocol == name && !math.IsInf(r.Measured, 0) {
-					dots.points = append(dots.points, dot{x: float64(r.Nodes), y: r.Measured})
+			for i, q := range simulated {
+				if q.number != c || q.Protocol.Name != name {
+					continue
+				}
+				x, band := float64(q.Nodes), trial.Mean(q.seconds())
+				d.ticksX = append(d.ticksX, x)
+				within.points = append(within.points, dot{x: x, y: band.Mean, low: band.Low, high: band.High})
+				for _, took := range real[i].seconds() {
+					if !math.IsInf(took, 0) {
+						dots.points = append(dots.points, dot{x: x, y: took})
+					}
 				}
 			}
 			d.series = []series{within, dots}

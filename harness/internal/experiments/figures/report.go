@@ -21,7 +21,7 @@ type panelRow struct {
 	name   string
 	cases  []int
 	floor  float64
-	ours   func(caseSummary) trial.Estimate
+	ours   func(*caseSeries) []float64
 	theirs func(baseline.Reading) float64
 }
 
@@ -42,23 +42,23 @@ func (f panelRow) byCase(name func(c int) string) (all []panelRow) {
 
 var (
 	reportTimes = panelRow{
-		ours:   func(s caseSummary) trial.Estimate { return s.Seconds },
+		ours:   (*caseSeries).seconds,
 		theirs: func(r baseline.Reading) float64 { return r.Seconds },
 	}
 	reportMessages = panelRow{
 		floor:  0.5,
-		ours:   func(s caseSummary) trial.Estimate { return s.Messages },
+		ours:   (*caseSeries).messages,
 		theirs: func(r baseline.Reading) float64 { return r.Messages },
 	}
 	reportFalses = panelRow{
 		name: "all three cases\nfalse failures", cases: []int{1, 2, 3}, floor: 0.5,
-		ours:   func(s caseSummary) trial.Estimate { return s.Falses },
+		ours:   (*caseSeries).falseFailures,
 		theirs: func(r baseline.Reading) float64 { return r.FalseFailures },
 	}
 )
 
 // reportSheets returns the report's figures, with our results and the original's.
-func reportSheets(ours []caseSummary, setting string) ([]panelGrid, error) {
+func reportSheets(ours []*caseSeries, setting string) ([]panelGrid, error) {
 	recorded, err := baseline.Recorded()
 	if err != nil {
 		return nil, err
@@ -109,12 +109,13 @@ func reportSheets(ours []caseSummary, setting string) ([]panelGrid, error) {
 	return sheets, nil
 }
 
-func (f panelRow) panel(p protocol.Spec, ours []caseSummary, recorded, measured []baseline.Reading) panel {
+func (f panelRow) panel(p protocol.Spec, ours []*caseSeries, recorded, measured []baseline.Reading) panel {
 	of := func(begin scenario.Begin) []dot {
 		var dots []dot
 		for _, o := range ours {
-			if slices.Contains(f.cases, o.Case) && o.Protocol == p.Name && o.Freshness == protocol.Arrival && o.Begin == begin {
-				dots = append(dots, around(float64(o.Nodes), f.ours(o)))
+			if slices.Contains(f.cases, o.number) && o.Protocol.Name == p.Name && o.Freshness == protocol.Arrival &&
+				o.begin == begin {
+				dots = append(dots, around(float64(o.Nodes), trial.Mean(f.ours(o))))
 			}
 		}
 		return dots

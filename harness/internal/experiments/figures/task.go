@@ -13,8 +13,6 @@ import (
 	"gossiprpc/harness/history"
 	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/harness/internal/trial"
-	"gossiprpc/harness/scenario"
-	"gossiprpc/harness/sim"
 )
 
 // Make measures everything, writes tables and plots into the options' folder, and
@@ -48,22 +46,21 @@ func (s Options) withCases(
 	if err != nil {
 		return err
 	}
-	caseJobs, cases := s.caseJobs(sim.Backend{}, s.casePoints(), s.Runs, scratch)
-	stopped := trial.Work(ctx, screen, "figures", append(jobs, caseJobs...))
+	cases := s.reportCases()
+	stopped := trial.Work(ctx, screen, "figures", append(jobs, caseJobs(cases, scratch)...))
 	if err := s.setAside(screen, "cases", "cases-partial", "report-times", "report-counts"); err != nil {
 		return errors.Join(stopped, err)
 	}
 	if stopped != nil {
 		file := filepath.Join(s.Folder, "cases-partial.csv")
-		err := errors.Join(write(false), writeCases(file, summarise(finished(cases))), os.RemoveAll(scratch))
+		err := errors.Join(write(false), writeCases(file, cases), os.RemoveAll(scratch))
 		fmt.Fprintf(screen, "partial: the tables in %s have the runs that had finished\n", s.Folder)
 		return errors.Join(stopped, err)
 	}
-	if err := errors.Join(write(true), s.writeCases(screen, summarise(cases))); err != nil {
+	if err := errors.Join(write(true), s.writeCases(screen, cases)); err != nil {
 		return err
 	}
-	printFailed(screen, cases)
-	if !slices.ContainsFunc(cases, func(c caseRun) bool { return !c.Passed }) {
+	if !printFailed(screen, cases) {
 		err = os.RemoveAll(scratch)
 	}
 	fmt.Fprintf(screen, "figures in %s, %v\n", s.Folder, time.Since(began).Round(time.Second))
@@ -78,7 +75,7 @@ func (s Options) scratch() (string, error) {
 	return os.MkdirTemp(s.Folder, "runs-")
 }
 
-func (s Options) writeCases(out *terminal.Screen, cases []caseSummary) error {
+func (s Options) writeCases(out *terminal.Screen, cases []*caseSeries) error {
 	if err := writeCases(filepath.Join(s.Folder, "cases.csv"), cases); err != nil {
 		return err
 	}
@@ -144,17 +141,13 @@ func summary(out *terminal.Screen, grid []*trial.Series) {
 
 // caseTable prints the results of cases that began just after joining beside those of cases that
 // began at rest.
-func caseTable(out *terminal.Screen, cases []caseSummary) {
+func caseTable(out *terminal.Screen, cases []*caseSeries) {
 	t := terminal.Table{Columns: terminal.Titled("protocol", "freshness", "case", "nodes", "just joined, s",
 		"at rest, s", "messages, joined", "messages, at rest")}
-	for _, joined := range cases {
-		at := joined.caseSettings
-		at.Begin = scenario.AtRest
-		i := slices.IndexFunc(cases, func(c caseSummary) bool { return c.caseSettings == at })
-		if joined.Begin == scenario.JustJoined && i >= 0 {
-			t.Row(at.Protocol, at.Freshness, at.Case, at.Nodes, joined.Seconds, cases[i].Seconds, joined.Messages,
-				cases[i].Messages)
-		}
+	for twins := range slices.Chunk(cases, 2) {
+		rest, joined := twins[0], twins[1]
+		t.Row(rest.Protocol.Name, rest.Freshness, rest.number, rest.Nodes, trial.Mean(joined.seconds()),
+			trial.Mean(rest.seconds()), trial.Mean(joined.messages()), trial.Mean(rest.messages()))
 	}
 	fmt.Fprintln(out)
 	out.Table(t)
