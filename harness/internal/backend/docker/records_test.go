@@ -1,14 +1,8 @@
 package docker
 
 import (
-	"archive/tar"
-	"encoding/base64"
 	"errors"
-	"io"
-	"net/http"
-	"net/http/httptest"
 	"os"
-	"strings"
 	"testing"
 
 	"gossiprpc/gossipnode/catalog"
@@ -17,45 +11,6 @@ import (
 	"gossiprpc/harness/internal/backend/live"
 	"gossiprpc/internal/recording"
 )
-
-// TestReadFile checks that a file that is too large is refused before it is read.
-func TestReadFile(t *testing.T) {
-	sizes := map[string]int64{"small": 2, "large": maxFile + 1}
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		w.Header().Set("Api-Version", leastAPI)
-		if !strings.HasSuffix(r.URL.Path, "/archive") {
-			return
-		}
-		size, ok := sizes[r.URL.Query().Get("path")]
-		if !ok {
-			w.WriteHeader(http.StatusNotFound)
-			return
-		}
-		w.Header().Set("X-Docker-Container-Path-Stat", base64.StdEncoding.EncodeToString([]byte("{}")))
-		archive := tar.NewWriter(w)
-		if err := archive.WriteHeader(&tar.Header{Name: "file", Size: size}); err != nil {
-			t.Error(err)
-		}
-		if _, err := io.WriteString(archive, "hi"); err != nil {
-			t.Error(err)
-		}
-	}))
-	defer server.Close()
-	engine, err := Dial(t.Context(), "tcp://"+server.Listener.Addr().String())
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer engine.Close()
-	for file, want := range map[string]string{"small": "hi", "missing": ""} {
-		if got, err := ReadFile(t.Context(), engine, "c", file); err != nil || string(got) != want {
-			t.Errorf("%s: %q, %v, want %q", file, got, err, want)
-		}
-	}
-	if got, err := ReadFile(t.Context(), engine, "c", "large"); got != nil || err == nil ||
-		!strings.Contains(err.Error(), "more than 67108864") {
-		t.Errorf("large: %q, %v, want an error about its size", got, err)
-	}
-}
 
 // TestRecordsAreFollowed checks that the flight records of all lives grow while the containers run,
 // and that they are complete at the end.

@@ -1,12 +1,13 @@
-# What a script's run changes in the stack, so that only the script starts processes. Swarm replaces an ended task at
-# once, but the new task waits for the harness before it runs its command.
+# What a script's run changes in the stack: the tasks only wait, and the harness starts the processes in them.
 version: "3.8"
 
 x-held: &held
-  entrypoint: [sh, -c, 'mkfifo /dev/shm/start 2>/dev/null; cat /dev/shm/start && exec "$$@"', held]
+  entrypoint: [sh, -c, exec sleep infinity] # sh ignores the service's command
+  volumes: [{type: tmpfs, target: /tmp}] # for logs and flight records
   deploy:
     restart_policy: {delay: 100ms}
 
 services:
+  monitor-node: *held
   provider-node: *held
   node: *held

@@ -1,15 +1,15 @@
 // Package swarm runs clusters as deploy/swarm describes them: as one stack on a Docker Swarm, in
 // which the nodes are the tasks of one service.
 //
-// [Backend.Start] takes a harness.ClusterSpec and returns a harness.Cluster. It writes the output
-// of each task to files in the run's folder. A process that a script has ended stays down until the
-// script restarts it: see held.yml. The nodes join in any order, and their random seeds are not fixed.
-// The harness reaches only processes on its own machine, so the swarm must consist of this machine alone.
+// [Backend.Up] deploys the stack as a user does. Under [Backend.Start] the tasks only wait: see held.yml. The harness
+// opens a shell in each, in which it starts and kills the processes. So a killed node stays dead until a script
+// restarts it. The harness reaches only containers on its own machine, so the swarm must consist of this machine alone.
 package swarm
 
 import (
 	"cmp"
 	"context"
+	_ "embed" // for held.yml
 	"errors"
 	"fmt"
 	"os"
@@ -24,9 +24,14 @@ import (
 
 	stackfiles "gossiprpc/deploy/swarm"
 	"gossiprpc/harness"
+	"gossiprpc/harness/internal/backend/cluster"
 	"gossiprpc/harness/internal/backend/docker"
+	"gossiprpc/harness/internal/backend/live"
 	"gossiprpc/harness/internal/support/tools"
 )
+
+//go:embed held.yml
+var heldFile []byte
 
 // Reasons why a stack cannot be deployed, in addition to those in harness/internal/backend/docker.
 var (
@@ -40,7 +45,7 @@ var (
 type Backend struct {
 	Image string // image with the three commands; default: "gossip"
 	Stack string // name of the stack; default: "gossip-run"
-	Web   int    // port of the web page on all addresses of this machine; 0: none
+	Web   int    // port at which Up publishes the web UI on all addresses of this machine; 0: none
 }
 
 // Name returns "swarm".
@@ -61,6 +66,48 @@ func (b *Backend) Available(ctx context.Context) error {
 		return err
 	}
 	return engine.Close()
+}
+
+// Start implements [harness.Backend].
+func (b *Backend) Start(ctx context.Context, s harness.ClusterSpec) (harness.Cluster, error) {
+	if s.TLS {
+		return nil, fmt.Errorf("tls=on: %w: the stack has no certificates", harness.ErrUnsupported)
+	}
+	if s.Member != "" {
+		return nil, fmt.Errorf("memberlist: %w: the stack runs only this project's programs", harness.ErrUnsupported)
+	}
+	engine, err := b.connect(ctx)
+	if err != nil {
+		return nil, err
+	}
+	c, err := cluster.Start(ctx, s, cluster.Options{Backend: b, Ground: &ground{backend: b, engine: engine, spec: s}})
+	if err != nil {
+		return nil, err
+	}
+	return c, nil
+}
+
+// Up deploys a stack, and leaves it running once all nodes have heard of each other.
+func (b *Backend) Up(ctx context.Context, s harness.ClusterSpec) (err error) {
+	key, err := live.ReadKey(s.Key)
+	if err != nil {
+		return err
+	}
+	engine, err := b.connect(ctx)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, engine.Close()) }()
+	if err = b.deploy(ctx, s, key, false); err == nil {
+		err = b.awaitJoined(ctx, engine, s.Nodes)
+	}
+	if err == nil && !s.Alone() {
+		_, err = b.awaitTask(ctx, engine, harness.Monitor)
+	}
+	if err != nil {
+		return errors.Join(err, b.down(context.WithoutCancel(ctx), engine))
+	}
+	return nil
 }
 
 func (b *Backend) connect(ctx context.Context) (*client.Client, error) {
@@ -170,6 +217,8 @@ func (b *Backend) Down(ctx context.Context) (err error) {
 }
 
 func (b *Backend) down(ctx context.Context, engine *client.Client) error {
+	ctx, cancel := context.WithTimeout(ctx, removeLimit)
+	defer cancel()
 	if _, err := tools.Output(ctx, "docker", "stack", "rm", b.stack()); err != nil {
 		return err
 	}

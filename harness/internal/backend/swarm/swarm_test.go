@@ -24,7 +24,7 @@ func backend(t *testing.T) *Backend {
 	t.Helper()
 	needs.Swarm(t)
 	t.Chdir(t.TempDir()) // as after go install
-	b := &Backend{Stack: "gossip-test", Web: 5999}
+	b := &Backend{Image: os.Getenv(needs.Image), Stack: "gossip-test", Web: 5999}
 	if err := b.Available(t.Context()); err != nil {
 		t.Skip(err)
 	}
@@ -101,7 +101,6 @@ expect alive others
 `)
 }
 
-// Swarm keeps only the last five tasks of a node.
 func TestTheRunKeepsTheOutputOfEachLife(t *testing.T) {
 	folder := play(t, `
 cluster 4 brr
@@ -119,9 +118,9 @@ expect alive others
 	}
 }
 
-// Docker wakes a paused container when it sends it a signal. Nodes that are resumed with it must not wait for its end.
 func TestAPausedNodeLeavesOnlyWhenItIsResumed(t *testing.T) {
-	const countPaused = `exec sh -c 'docker ps -qf name=gossip-test_node -f status=paused | wc -l'`
+	const countPaused = `exec sh -c 'for c in $(docker ps -qf name=gossip-test_node); do docker top $c -o pid,stat,comm; done | ` +
+		`grep -cE " T[a-z]* +gossipnode" || true'`
 	play(t, `
 cluster 7 swim
 await joined
@@ -129,26 +128,27 @@ pause node2 node3 node4
 leave node2 node3 node4
 leave node2
 `+countPaused+`
-stdout 3
+stdout ^3
 await dead node2 node3 node4
 pause node5
 resume node2 node5
-exec sh -c 'docker events --since 1m --until $(date +%s).999999999 -f event=unpause -f event=die | tail -n 1'
-stdout 'container die .*gossip-test_node.2'
+`+countPaused+`
+stdout ^2
 restart node3
 kill node4
 `+countPaused+`
-stdout 0
+stdout ^0
 restart node2 node4
 await alive node2 node3 node4
 `)
 }
 
-// Without a script, the health checks pass, and Swarm itself restarts a dead node.
+// Without a script, the nodes join with the key from the secret, the health checks pass, and Swarm itself
+// restarts a dead node.
 func TestAStackThatIsLeftRunningHealsItself(t *testing.T) {
 	b := backend(t)
 	brr, _ := catalog.ByName("brr")
-	spec := harness.ClusterSpec{Parameters: catalog.DefaultParameters(brr), Nodes: 3, Speed: 5, Dir: t.TempDir()}
+	spec := harness.ClusterSpec{Parameters: catalog.DefaultParameters(brr), Nodes: 3, Speed: 5, Key: harness.NewKey}
 	spec.Timing = spec.Timing.Scaled(spec.Speed)
 	if err := b.Up(t.Context(), spec); err != nil {
 		t.Fatal(err)
@@ -195,8 +195,8 @@ func TestTaskName(t *testing.T) {
 		"gossip_node.3":              "",
 		"":                           "",
 	} {
-		c := &stackCluster{backend: &Backend{Stack: "gossip"}}
-		if got := c.processOf(map[string]string{"com.docker.swarm.task.name": name}); got != want {
+		b := &Backend{Stack: "gossip"}
+		if got := b.processOf(map[string]string{"com.docker.swarm.task.name": name}); got != want {
 			t.Errorf("%q is %q, want %q", name, got, want)
 		}
 	}

@@ -1,97 +1,49 @@
 package swarm
 
 import (
-	"cmp"
 	"context"
 	"fmt"
-	"maps"
-	"net"
-	"slices"
-	"strconv"
 	"strings"
 	"time"
 
-	cerrdefs "github.com/containerd/errdefs"
-	"github.com/moby/moby/api/types/container"
 	"github.com/moby/moby/client"
 
 	"gossiprpc/harness"
+	"gossiprpc/harness/internal/backend/live"
+	"gossiprpc/harness/internal/support/tools"
 )
 
-// gateway is the bridge network that connects the containers of overlay networks with this machine.
-const gateway = "docker_gwbridge"
+const (
+	// upLimit is how long a task may take to start. The swarm manager places, pulls and starts the tasks
+	// one after the other.
+	upLimit     = 3 * time.Minute
+	removeLimit = 2 * time.Minute
 
-// task is one life of a process.
-type task struct {
-	container string
-	address   string // IP address at which this machine reaches the task; "" until it has one
-	started   time.Time
-}
+	// serverSuffix follows monitor and provider in the names of their services.
+	serverSuffix = "-node"
+)
 
-// hostPort returns where this machine reaches the process of that name in the task.
-func (t task) hostPort(name string) string {
-	port := map[string]int{harness.Monitor: 8000, harness.Provider: 9000}[name]
-	return net.JoinHostPort(t.address, strconv.Itoa(cmp.Or(port, nodePort)))
-}
-
-// awaitTasks waits until each of these processes has a task that the harness has not ended.
-func (c *stackCluster) awaitTasks(ctx context.Context, names []string) (map[string]task, error) {
-	found := map[string]task{}
-	return found, poll(ctx, "Swarm to start the tasks of "+strings.Join(names, " "), upLimit, func() (bool, error) {
-		tasks, err := c.tasks(ctx)
-		for _, name := range names {
-			t := tasks[name]
-			if t.address == "" || c.ended[t.container] {
-				return false, err
+// awaitTask waits until the task of a process runs, and returns its container.
+func (b *Backend) awaitTask(ctx context.Context, engine *client.Client, name string) (container string, err error) {
+	err = poll(ctx, "Swarm to start the task of "+name, upLimit, func() (bool, error) {
+		found, err := engine.ContainerList(ctx, client.ContainerListOptions{Filters: ofStack(b.stack())})
+		if err != nil {
+			return false, fmt.Errorf("list containers: %w", err)
+		}
+		for _, item := range found.Items {
+			if b.processOf(item.Labels) == name {
+				container = item.ID
 			}
-			found[name] = t
 		}
-		return true, err
+		return container != "", nil
 	})
+	return container, err
 }
-
-// note records that processes run in these tasks.
-func (c *stackCluster) note(tasks map[string]task) {
-	maps.Copy(c.running, tasks)
-	if t, ok := tasks[harness.Monitor]; ok {
-		c.Monitor.HostPort = t.hostPort(harness.Monitor)
-	}
-	if t, ok := tasks[harness.Provider]; ok {
-		c.Provider.HostPort = t.hostPort(harness.Provider)
-	}
-}
-
-// tasks returns the latest running task of each process. Paused tasks count as running.
-func (c *stackCluster) tasks(ctx context.Context) (map[string]task, error) {
-	found, err := c.engine.ContainerList(ctx, client.ContainerListOptions{Filters: ofStack(c.backend.stack())})
-	if err != nil {
-		return nil, fmt.Errorf("list containers: %w", err)
-	}
-	// The network may be missing: the engine creates it for the first container that needs it.
-	bridge, err := c.engine.NetworkInspect(ctx, gateway, client.NetworkInspectOptions{})
-	if err != nil && !cerrdefs.IsNotFound(err) {
-		return nil, fmt.Errorf("inspect network %s: %w", gateway, err)
-	}
-	slices.SortFunc(found.Items, byCreation)
-	tasks := map[string]task{}
-	for _, item := range found.Items {
-		t := task{container: item.ID, started: time.Unix(item.Created, 0)}
-		if end, ok := bridge.Network.Containers[item.ID]; ok && end.IPv4Address.IsValid() {
-			t.address = end.IPv4Address.Addr().String()
-		}
-		if name := c.processOf(item.Labels); name != "" {
-			tasks[name] = t
-		}
-	}
-	return tasks, nil
-}
-
-func byCreation(a, b container.Summary) int { return cmp.Compare(a.Created, b.Created) }
 
 // processOf returns the name of the process that runs in a container with these labels, or "" if
 // the container does not belong to the stack. A task's name has the form STACK_SERVICE.SLOT.ID.
-func (c *stackCluster) processOf(labels map[string]string) string {
-	name, ours := strings.CutPrefix(labels["com.docker.swarm.task.name"], c.backend.stack()+"_")
+func (b *Backend) processOf(labels map[string]string) string {
+	name, ours := strings.CutPrefix(labels["com.docker.swarm.task.name"], b.stack()+"_")
 	parts := strings.Split(name, ".")
 	if !ours || len(parts) != 3 {
 		return ""
@@ -99,8 +51,36 @@ func (c *stackCluster) processOf(labels map[string]string) string {
 	switch service := parts[0]; service {
 	case "node":
 		return service + parts[1]
-	case harness.Monitor + "-node", harness.Provider + "-node":
-		return strings.TrimSuffix(service, "-node")
+	case harness.Monitor + serverSuffix, harness.Provider + serverSuffix:
+		return strings.TrimSuffix(service, serverSuffix)
 	}
 	return ""
+}
+
+// readMetrics prints the metrics of a task's process, or nothing if it does not listen yet. The image has no curl.
+const readMetrics = `if exec 3<>/dev/tcp/127.0.0.1/9100; then printf 'GET /metrics HTTP/1.0\r\n\r\n' >&3; cat <&3; fi`
+
+// awaitJoined waits until each node of a stack that starts its own processes has heard of all others.
+func (b *Backend) awaitJoined(ctx context.Context, engine *client.Client, nodes int) error {
+	knowsAll := fmt.Sprintf("\ngossip_node_known_nodes %d\n", nodes-1)
+	for i := range nodes {
+		name := fmt.Sprint("node", i+1)
+		container, err := b.awaitTask(ctx, engine, name)
+		if err != nil {
+			return err
+		}
+		if err := poll(ctx, name+" to hear of all nodes", upLimit, func() (bool, error) {
+			metrics, err := tools.Output(ctx, "docker", "exec", container, "bash", "-c", readMetrics)
+			return strings.Contains(metrics, knowsAll), err
+		}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// poll is like [live.PollFor], with a longer polling interval for the slow steps of an
+// orchestrator.
+func poll(ctx context.Context, what string, limit time.Duration, done func() (bool, error)) error {
+	return live.PollFor(ctx, what, limit, 200*time.Millisecond, done)
 }

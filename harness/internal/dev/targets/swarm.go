@@ -3,7 +3,6 @@ package main
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"math"
@@ -30,14 +29,9 @@ func swarmUp(ctx context.Context, out io.Writer, v settings.Values) (err error) 
 	if err := cmp.Or(b.Available(ctx), image.Current(ctx, recipe)); err != nil {
 		return err
 	}
-	dir, err := os.MkdirTemp("", "gossip-swarm-")
-	if err != nil {
-		return err
-	}
-	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
 	fmt.Fprintf(out, "deploying stack %s: %d nodes, %s\n", stack, v.Nodes, v.Choice.Protocol.Title)
 	spec := v.Choice.Cluster()
-	spec.Timing, spec.Nodes, spec.Speed, spec.Key, spec.Dir = spec.Timing.Scaled(v.Speed), v.Nodes, v.Speed, v.Key, dir
+	spec.Timing, spec.Nodes, spec.Speed, spec.Key = spec.Timing.Scaled(v.Speed), v.Nodes, v.Speed, v.Key
 	if err := b.Up(ctx, spec); err != nil {
 		return err
 	}
