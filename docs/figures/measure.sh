@@ -67,6 +67,10 @@ for name in "$@"; do
 		compare compare-8-real library memberlist --backend docker --conditions crash,rack,pause,blip,lossy \
 			--repeat 5 --together 6
 		;;
+	rack)
+		compare compare-48-real library memberlist --nodes 48 --backend docker --conditions rack --calm 5s \
+			--repeat 3 --together 1
+		;;
 	scale)
 		RUNS=$out go tool mage scale brr 8,500
 		cp "$out/scale-brr.csv" "$csv"

@@ -51,6 +51,11 @@ var tables = map[string]table{
 		},
 		columns: contestants("library", "memberlist"),
 	},
+	"rack": {
+		corner: "48 members in containers, {runs} runs", file: "rack",
+		rows:    []side{under("time to detect the power loss of 12 (s)", verdict, "rack").withInterval()},
+		columns: contestants("library", "memberlist"),
+	},
 	"systems": {
 		corner: "8 members, {runs} runs", file: "systems",
 		rows: contestants(
