@@ -157,7 +157,13 @@ func (s *State) NeedsCall(a gossip.Address) bool {
 // after the verdict, and after [Config.Stall], because the member may by then be back behind a slow link.
 func (s *State) Unreachable(a gossip.Address) bool {
 	m := s.members[a]
-	return m != nil && m.active() && m.silence.cause == Unreachable && !m.accepts() && s.silentFor(m) < s.config.Stall
+	return s.Unconnected(a) && m.active() && s.silentFor(m) < s.config.Stall
+}
+
+// Unconnected reports whether a member is silent, and the last TCP probe of it has got no connection.
+func (s *State) Unconnected(a gossip.Address) bool {
+	m := s.members[a]
+	return m != nil && m.silence.cause == Unreachable && !m.accepts()
 }
 
 // Woke returns when the node's own process last resumed after a stall.
@@ -250,7 +256,10 @@ func (s *State) waitEnds(m *member) time.Time {
 			since = latest(first, since.Add(-s.config.Fail/4))
 		}
 	}
-	return latest(since, m.silence.agreedAt.Add(-s.config.Fail)).Add(wait + s.takeoverDelay(m))
+	begin := latest(since, m.silence.agreedAt.Add(-s.config.Fail))
+	// An agreement that has taken long has already given the small side of a partition its time.
+	spent := max(0, begin.Sub(since)-s.config.Fail)
+	return begin.Add(wait + max(0, s.takeoverDelay(m)-spent))
 }
 
 func latest(a, b time.Time) time.Time {

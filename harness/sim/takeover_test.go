@@ -25,6 +25,8 @@ type slowSplit struct {
 	before time.Duration
 	// recovers is set if the round trips are quick again from the split on.
 	recovers bool
+	// again is set if the same split has happened before, and all members have become ready since.
+	again bool
 	// patience multiplies the default T_fail and the round trip.
 	patience time.Duration
 	seed     uint64
@@ -58,6 +60,16 @@ func (s slowSplit) run(t *testing.T) {
 		t.Fatalf("%+v: the members have not joined", s)
 	}
 	w.Run(15*time.Second + time.Duration(r.Int64N(int64(2*time.Second))))
+	if s.again {
+		w.Partition(all[:s.small])
+		w.Run(limit)
+		w.Heal()
+		if !w.RunUntil(func() bool {
+			return !slices.ContainsFunc(all, func(name string) bool { return !w.Node(name).Library.Ready() })
+		}, 3*limit) {
+			t.Fatalf("%+v: not all members are ready after the first split", s)
+		}
+	}
 	setRoundTrip(s.roundTrip)
 	if w.Run(s.before); s.recovers {
 		setRoundTrip(0)
@@ -89,7 +101,7 @@ func drawSlowSplit(seed uint64, most int) slowSplit {
 	s.slow = []int{s.small, s.small, s.small + r.IntN(s.size-s.small), s.size}[r.IntN(4)]
 	s.roundTrip = []time.Duration{0, 100, 190, 300, 398, 398}[r.IntN(6)] * time.Millisecond
 	s.before = []time.Duration{0, 1, 500, 2000, 8000}[r.IntN(5)] * time.Millisecond
-	s.patience = time.Duration(1 + r.IntN(2))
+	s.patience, s.again = time.Duration(1+r.IntN(2)), r.IntN(3) == 0
 	return s
 }
 

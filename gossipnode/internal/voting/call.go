@@ -28,8 +28,8 @@ type purpose struct {
 	expectsSilence bool
 	// expired is set once the call has counted as failed, although it may still get its answer. See expireCalls.
 	expired bool
-	// unreached is set if a TCP probe got no connection while the call was pending. A late answer is then due to the
-	// network, not to a busy peer.
+	// unreached is set if the target accepted no connections, or was declared failed, while the call was pending. A late
+	// answer then shows that a fault has ended, not that the peers are busy.
 	unreached bool
 	// isSearch is set if the target may well not answer, such as a seed, a stranger or a member that failed long ago.
 	isSearch bool

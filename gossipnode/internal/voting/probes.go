@@ -57,12 +57,6 @@ func (n *Voter) knockEnded(c call, o callOutcome) {
 	case answered:
 		n.decide(agreement.Accepted{Node: c.To, Called: n.instant(c.At)})
 	case refused, unreachable:
-		for id, late := range n.calls {
-			if late.To == c.To {
-				late.unreached = true
-				n.track(id, late.purpose)
-			}
-		}
 		if !n.short() {
 			n.decide(agreement.Unanswered{Node: c.To, Called: n.instant(c.knockFor)})
 		}

@@ -14,8 +14,8 @@ import (
 // answers. The gossiper's lag estimates this delay.
 
 // slowestAnswer returns the longest time that a call takes without an overload. The guarantee allows round trips of
-// T_fail/5, and a call on a new connection with TLS needs three.
-func (n *Voter) slowestAnswer() time.Duration { return n.timing.Fail * 2 / 3 }
+// T_fail/5, and a call on a new connection with TLS needs three or a little more.
+func (n *Voter) slowestAnswer() time.Duration { return n.timing.Fail * 3 / 4 }
 
 // lag returns the estimate. Without an overload it adds at most slowestAnswer to an answerWindow.
 func (n *Voter) lag() time.Duration {
@@ -41,7 +41,7 @@ func (n *Voter) noteAnswerTime(c call) {
 	last, known := n.quickest[c.To]
 	took := n.clock - c.At
 	slower := known && took > n.answerTime(c.To)+n.timing.Heartbeat
-	if !c.unreached && (took > n.slowestAnswer() || slower && n.overloaded()) {
+	if !c.unreached && !c.isSearch && (took > n.slowestAnswer() || slower && n.overloaded()) {
 		n.overloadedUntil = n.clock + n.stall
 	}
 	if !known || took <= last.took || n.clock-last.at > quickestLasts*n.timing.Fail {

@@ -185,6 +185,10 @@ func (n *Voter) noteBeat() {
 	n.tendEndpoints()
 	var knocks []call
 	for _, c := range n.sortedCalls(func(c call) bool { return c.knockFor == 0 }) {
+		if !c.unreached && (n.state.Unconnected(c.To) || n.state.Mute(c.To)) {
+			c.unreached = true
+			n.track(c.id, c.purpose)
+		}
 		if n.late(c) && !n.backlogged() {
 			n.decide(n.asUnanswered(c, failed))
 		}
