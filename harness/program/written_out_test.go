@@ -386,3 +386,13 @@ func TestAnIntervalBuildsOnTheFlagOfAScenario(t *testing.T) {
 		t.Errorf("want no note, and the flag in the command:\n%s", r.out)
 	}
 }
+
+func TestAVariedVariableWinsInAnyPlaceOfTheClusterLine(t *testing.T) {
+	t.Setenv("STALL", "12s")
+	for _, cluster := range []string{"library stall=$X", "library:stall=$X", "library:speed=1:stall=$X"} {
+		rows, err := sweepOf(t, "cluster 4 "+cluster+"\nawait joined\n", "measure mine.txt --repeat=1 --vary x=7s")
+		if err != nil || !strings.HasSuffix(rows[0]["cluster"], "stall=7s") {
+			t.Errorf("%s: %v, %v; want stall=7s", cluster, rows, err)
+		}
+	}
+}

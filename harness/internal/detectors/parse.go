@@ -130,10 +130,10 @@ var ruleSettings = map[string]string{"emission": "freshness", "agree": "agree", 
 
 // settingOf returns the setting for a part of a name that follows a colon, or "" for a parameter of the detector.
 func (d Detector) settingOf(part string) string {
-	name, _, isPair := strings.Cut(part, "=")
+	name, _, _ := strings.Cut(part, "=")
 	if _, own := catalog.Values(d.Protocol)[name]; !own && (name == "speed" || IsVoting(name)) {
 		return name
-	} else if !isPair {
+	} else if _, err := strconv.ParseFloat(part, 64); err == nil {
 		return "phi-threshold"
 	}
 	return ""

@@ -103,3 +103,11 @@ func TestOnlyStyleReadsSlotsAndOther(t *testing.T) {
 		}
 	}
 }
+
+func TestAMalformedSuffixIsNeverSkipped(t *testing.T) {
+	for _, name := range []string{"brr+phi:4+emission", "brr+phi:", "library:9s", "classic:cleanup", "swim:x"} {
+		if d, err := ParseWithout(name, []string{"phi-threshold", "speed", "stall"}); err == nil {
+			t.Errorf("%s is read as %s", name, d.Shortened)
+		}
+	}
+}

@@ -152,7 +152,7 @@ func (s *Sweep) checkEffects() error {
 		effect := func(p *Point) string {
 			if a.inCluster {
 				c := p.rehearsal.Cluster
-				return fmt.Sprint(describeCluster(c), c.TLS, c.Key)
+				return fmt.Sprint(describeCluster(c), c.TLS, c.Key, c.Judges)
 			}
 			return fmt.Sprint(describeCluster(p.rehearsal.Cluster), p.rehearsal.Lines)
 		}

@@ -131,7 +131,11 @@ func (r *row) findPassed(script syntax.Script) []syntax.Line {
 	isOther := func(l syntax.Line) bool { return l.Command != "cluster" || len(l.Args) < 2 }
 	lines := slices.DeleteFunc(script.Expand(open), isOther)
 	for _, l := range lines {
-		for _, arg := range slices.Concat([]string{"nodes=" + l.Args[0], "protocol=" + l.Args[1]}, l.Args[2:]) {
+		suffixes := slices.DeleteFunc(strings.Split(l.Args[1], ":"), func(part string) bool {
+			setting, _, _ := strings.Cut(part, "=")
+			return !detectors.IsVoting(setting)
+		})
+		for _, arg := range slices.Concat([]string{"nodes=" + l.Args[0], "protocol=" + l.Args[1]}, suffixes, l.Args[2:]) {
 			setting, value, _ := strings.Cut(arg, "=")
 			before, rest, reads := strings.Cut(value, "${")
 			if strings.HasSuffix(before, "phi:") {

@@ -86,3 +86,9 @@ func TestAScriptKeepsItsOwnVariableStall(t *testing.T) {
 		t.Errorf("%v\n%s", err, out)
 	}
 }
+
+func TestAVariedVariableMayChooseTheJudges(t *testing.T) {
+	if out, err := run(t, "cluster 4 brr monitor=$M\nawait joined\n", "--repeat=1", "m=on,off"); err != nil {
+		t.Errorf("%v\n%s", err, out)
+	}
+}
