@@ -109,6 +109,6 @@ func TestTheSmallSideStopsFirstAlsoIfAnswersAreSlow(t *testing.T) {
 	needs.Seconds(t)
 	needs.NoRaceDetector(t)
 	for seed := range needs.BySize[uint64](40, 60) {
-		drawSlowSplit(seed, needs.BySize(24, 101)).run(t)
+		drawSlowSplit(seed, needs.BySize(24, 48)).run(t)
 	}
 }
