@@ -7,7 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/internal/detectors"
 )
@@ -33,7 +32,7 @@ func resolved(t *testing.T, line string, top Layer) Cluster {
 
 var base = Values{
 	Nodes: 4, Speed: 1, Aligned: true, Monitored: true,
-	Timing: protocol.Timing{Fail: 8 * time.Second}, Voting: catalog.Voting{Quorum: 2},
+	Timing: protocol.Timing{Fail: 8 * time.Second}, Quorum: 2,
 }
 
 func TestTheHighestSourceWins(t *testing.T) {

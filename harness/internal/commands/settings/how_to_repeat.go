@@ -22,23 +22,24 @@ func WriteRecipe(base string, lines ...string) error {
 	if program == commandhint.Path(os.Args[0]) { // the file is for other machines too
 		program = commandhint.Path(filepath.Base(os.Args[0]))
 	}
-	command := program
+	words := []string{program}
 	for _, word := range os.Args[1:] {
-		command += " " + commandhint.Path(word)
+		words = append(words, commandhint.Path(word))
 	}
+	command := strings.Join(words, " ")
 	text := fmt.Sprintf("command: %s\nversion: %s\n%s\n", command, buildinfo.Version(), strings.Join(lines, "\n"))
 	return os.WriteFile(base+"-how.txt", []byte(text), 0o644)
 }
 
 // Recipe returns the line of a recipe with some settings, by the names of their variables, as flags.
 func (v Values) Recipe(values map[string]string) string {
-	text := "settings, with defaults:"
+	words := []string{"settings, with defaults:"}
 	for name := range strings.FieldsSeq(v.target.Flags) {
 		if values[name] != "" {
-			text += " " + commandhint.Path("--"+settingNamed(name).flag+"="+values[name])
+			words = append(words, commandhint.Path("--"+settingNamed(name).flag+"="+values[name]))
 		}
 	}
-	return text
+	return strings.Join(words, " ")
 }
 
 // Effective returns the values that give these settings again, together with the script, by the names of their

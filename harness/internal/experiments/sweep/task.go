@@ -266,13 +266,13 @@ func (s *Sweep) recipe() []string {
 		return varies && p.row.omits(name) || name == "LOSS" && !p.lossApplies() ||
 			name == "GOSSIP" && !p.rehearsal.Cluster.UsesGossip()
 	})
-	first := s.settings.Recipe(p.withDerived(flags))
+	first := []string{s.settings.Recipe(p.withDerived(flags))}
 	if varies {
 		for i, a := range s.axes {
-			first += " " + commandhint.Path("--vary="+a.name+"="+p.Settings[i])
+			first = append(first, commandhint.Path("--vary="+a.name+"="+p.Settings[i]))
 		}
 	}
-	lines := append([]string{first + " (first row)"}, s.experiment().Recipe(s.shown(s.histories()))...)
+	lines := append([]string{strings.Join(first, " ") + " (first row)"}, s.experiment().Recipe(s.shown(s.histories()))...)
 	for _, p := range s.Points {
 		lines = append(lines, fmt.Sprintf("%scluster %s; %s", s.prefix(p), p.describeCluster(),
 			settings.Tuning(p.values.Choice)))
