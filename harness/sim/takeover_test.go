@@ -18,7 +18,7 @@ import (
 type slowSplit struct {
 	size, small int
 	scattered   bool
-	// roundTrip applies among the first slow members, of which the small side comes first.
+	// roundTrip is the round-trip time between slow members. slow is their number, counted from the small side on.
 	roundTrip time.Duration
 	slow      int
 	// before is how long before the split the round trips become slow. Zero means that they have always been.
