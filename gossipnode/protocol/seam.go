@@ -170,8 +170,10 @@ func (p *Peer) SetGreeted(to bool)   { p.greeted = to }
 func (p *Peer) Withheld() bool       { return p.withheld }
 func (p *Peer) SetWithheld(to bool)  { p.withheld = to }
 
-// Avoid lets the rounds treat the peer as if a call to it had timed out, until it answers one or calls.
-func (p *Peer) Avoid() { p.lastCall = failed }
+// Avoid lets the rounds treat the peer as if their call to it had timed out, until it answers one of theirs or calls.
+// Prefer undoes that.
+func (p *Peer) Avoid()  { p.lastCall = failed }
+func (p *Peer) Prefer() { p.lastCall = answered }
 
 // Mark sets a flag that is for the strategy's own use. It lasts as long as the endpoint.
 func (p *Peer) Mark()        { p.marked = true }

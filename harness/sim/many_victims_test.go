@@ -32,6 +32,7 @@ type groupFailure struct {
 	// sudden is set if the members become that distant only shortly before the fault.
 	sudden bool
 	quorum bool
+	tls    bool
 	seed   uint64
 }
 
@@ -49,6 +50,7 @@ func (g groupFailure) run(t *testing.T) time.Duration {
 		c.Quorum = g.size/2 + 1
 	}
 	w, r := simtest.World(t, c), rand.New(rand.NewPCG(g.seed, 0))
+	w.SetHandshakes(g.tls)
 	all := slices.Clone(w.Nodes())
 	move := func() {
 		for i, a := range all {
@@ -99,8 +101,24 @@ func TestTheGuaranteeHoldsForUpToHalfOfTheMembers(t *testing.T) {
 			groupFailure{
 				fault: fault, size: size, victims: []int{1 + r.IntN(most), most}[r.IntN(2)], scattered: r.IntN(2) == 0,
 				roundTrip: []time.Duration{0, 0, 100, 398}[r.IntN(4)] * time.Millisecond, seed: seed,
-				sudden: r.IntN(2) == 0, quorum: r.IntN(2) == 0,
+				sudden: r.IntN(2) == 0, quorum: r.IntN(2) == 0, tls: r.IntN(2) == 0,
 			}.run(t)
+		}
+	}
+}
+
+// A bare majority needs the vote of each survivor, however slow it is, and also if it has paused its gossip.
+func TestTheGuaranteeHoldsForABareMajorityOfDistantMembers(t *testing.T) {
+	needs.Seconds(t)
+	needs.NoRaceDetector(t)
+	for _, size := range []int{5, 9, 15} {
+		for _, fault := range []string{"pause", "unplug"} {
+			for seed := range needs.BySize[uint64](8, 80) {
+				groupFailure{
+					fault: fault, size: size, victims: size / 2, scattered: true, roundTrip: 398 * time.Millisecond,
+					sudden: seed%4 < 3, tls: seed%4 > 1, quorum: seed%3 > 0, seed: seed,
+				}.run(t)
+			}
 		}
 	}
 }

@@ -30,6 +30,7 @@ type call struct {
 	timeout  time.Duration
 	deadline int64
 	dialing  bool // its connection is still being set up
+	shaking  bool // the setup has reached the handshake of TLS
 	settled  bool // the caller has its outcome
 	bytes    int  // size of its body, if it goes to a node
 	size     int  // of its request, with the HTTP header
@@ -249,6 +250,11 @@ func (w *World) accept(c *call) {
 	life := c.to.life
 	w.queue.push(event{at: back, kind: actionDue, do: func() {
 		if c.from.life != c.life {
+			return
+		}
+		if w.handshakes && !c.shaking {
+			c.shaking = true
+			w.request(c)
 			return
 		}
 		c.dialing = false

@@ -27,6 +27,7 @@ type slowSplit struct {
 	recovers bool
 	// again is set if the same split has happened before, and all members have become ready since.
 	again bool
+	tls   bool
 	// patience multiplies the default T_fail and the round trip.
 	patience time.Duration
 	seed     uint64
@@ -40,6 +41,7 @@ func (s slowSplit) run(t *testing.T) {
 	c.Timing.Fail *= s.patience
 	limit := s.patience * guarantee(s.size)
 	w, r := simtest.World(t, c), rand.New(rand.NewPCG(s.seed, 0))
+	w.SetHandshakes(s.tls)
 	all := slices.Clone(w.Nodes())
 	slices.SortFunc(all, func(a, b string) int { return cmp.Compare(w.Address(a), w.Address(b)) })
 	first := r.IntN(s.size)
@@ -100,8 +102,8 @@ func drawSlowSplit(seed uint64, most int) slowSplit {
 	s.small = []int{1 + r.IntN(half), half}[r.IntN(2)]
 	s.slow = []int{s.small, s.small, s.small + r.IntN(s.size-s.small), s.size}[r.IntN(4)]
 	s.roundTrip = []time.Duration{0, 100, 190, 300, 398, 398}[r.IntN(6)] * time.Millisecond
-	s.before = []time.Duration{0, 1, 500, 2000, 8000}[r.IntN(5)] * time.Millisecond
-	s.patience, s.again = time.Duration(1+r.IntN(2)), r.IntN(3) == 0
+	s.before = []time.Duration{0, 1, 500, 2000, 4000, 8000}[r.IntN(6)] * time.Millisecond
+	s.patience, s.again, s.tls = time.Duration(1+r.IntN(2)), r.IntN(3) == 0, r.IntN(2) == 0
 	return s
 }
 
@@ -110,5 +112,20 @@ func TestTheSmallSideStopsFirstAlsoIfAnswersAreSlow(t *testing.T) {
 	needs.NoRaceDetector(t)
 	for seed := range needs.BySize[uint64](40, 60) {
 		drawSlowSplit(seed, needs.BySize(24, 48)).run(t)
+	}
+}
+
+// The order is tightest if the small side is slow, and so large that one more member would lengthen the wait.
+func TestASlowSmallSideStopsFirstAtTheEndOfADoubling(t *testing.T) {
+	needs.Seconds(t)
+	needs.NoRaceDetector(t)
+	for seed := range needs.BySize[uint64](24, 200) {
+		r := rand.New(rand.NewPCG(seed, 2))
+		small := []int{2, 4, 4, 7}[r.IntN(4)]
+		slowSplit{
+			size: 2*small + 1, small: small, roundTrip: 398 * time.Millisecond, slow: small + r.IntN(2),
+			before: time.Duration(r.IntN(3)) * 2 * time.Second, again: r.IntN(2) == 0, tls: r.IntN(2) == 0,
+			patience: 1, seed: seed,
+		}.run(t)
 	}
 }

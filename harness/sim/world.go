@@ -116,6 +116,8 @@ type World struct {
 	broken  map[link]Breakage
 	far     map[link]int64   // additional delay of each link
 	drops   map[link]float64 // share that each link loses; 1 if it is cut
+	// handshakes gives each new connection the extra round trip of TLS. Only tests set it.
+	handshakes bool
 
 	hosts     []*host // monitor, provider, node1 ...
 	named     map[string]*host

@@ -113,6 +113,9 @@ func (n *Voter) tellOutcome(c call, o callOutcome) {
 		n.gossiper.Ended(c.Call, protocol.Failed{})
 		return
 	}
+	if e := n.Peer(c.To); e != nil && c.expectsSilence {
+		e.Prefer() // it may have paused its gossip, and would then never call
+	}
 	lag, _ := n.gossiper.Lag()
 	if n.gossiper.Ended(c.Call, protocol.Delivered{}); n.quiet != nil {
 		n.gossiper.CorrectLag(n.quiet.delay(c, lag))

@@ -54,7 +54,7 @@ func (n *Voter) Forgot(a gossip.Address) {
 		delete(q.search.aliases, a)
 		delete(q.lastCalls, a)
 	}
-	delete(n.quickest, a)
+	delete(n.roundTrips, a)
 	n.decide(agreement.Forget{Node: a, Bury: true})
 }
 

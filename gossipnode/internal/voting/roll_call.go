@@ -106,7 +106,8 @@ func (n *Quiet) countRoll(c call, o callOutcome) {
 // Even a distant peer gets at most T_fail/4 more than its usual time, so that a cut of that length is noticed.
 func (n *Quiet) answeredPromptly(c call) bool {
 	limit := n.timing.Fail / 4
-	if usual, known := n.quickest[c.To]; known && usual.at <= c.At { // a later measurement may include the partition
+	trips, known := n.roundTrips[c.To]
+	if usual := trips.quickest; known && usual.at <= c.At { // a later measurement may include the partition
 		limit = usual.took + min(limit, usual.took+n.timing.Fail/12)
 	}
 	return n.clock-c.At < limit

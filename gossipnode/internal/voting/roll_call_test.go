@@ -63,7 +63,7 @@ func TestOnlyPromptAnswersMakeADismissalBinding(t *testing.T) {
 func TestPromptAnswersAtAnyDistance(t *testing.T) {
 	n := deciding(t, catalog.DefaultParameters(library), "b:1").quiet
 	for trip := time.Millisecond; trip <= n.timing.Fail/5; trip += time.Millisecond {
-		n.quickest["b:1"] = shortestRoundTrip{took: trip, at: -time.Minute}
+		n.roundTrips["b:1"] = roundTrips{quickest: roundTrip{took: trip, at: -time.Minute}}
 		for took, want := range map[time.Duration]bool{2 * trip: true, n.timing.Fail/4 + trip: false} {
 			if got := n.answeredPromptly(call{To: "b:1", At: n.clock - took}); got != want {
 				t.Fatalf("round trip %v: an answer after %v is prompt: %v, want %v", trip, took, got, want)
@@ -76,7 +76,7 @@ func TestPromptAnswersAtAnyDistance(t *testing.T) {
 func TestARoundTripAcrossACutMakesNoAnswerPrompt(t *testing.T) {
 	n := deciding(t, catalog.DefaultParameters(library), "b:1").quiet
 	for cut := n.timing.Fail / 4; cut < n.timing.Fail/2; cut += time.Millisecond {
-		n.quickest["b:1"] = shortestRoundTrip{took: cut, at: n.clock}
+		n.roundTrips["b:1"] = roundTrips{quickest: roundTrip{took: cut, at: n.clock}}
 		if n.answeredPromptly(call{To: "b:1", At: n.clock - cut}) {
 			t.Fatalf("an answer after a cut of %v is prompt", cut)
 		}

@@ -17,17 +17,21 @@ import (
 // T_fail/5, and a call on a new connection with TLS needs three or a little more.
 func (n *Voter) slowestAnswer() time.Duration { return n.timing.Fail * 3 / 4 }
 
-// lag returns the estimate. Without an overload it adds at most slowestAnswer to an answerWindow.
+// lag returns the estimate. The small side of a quorum must notice a partition in time, also on a network that has become
+// slower. So with a quorum, and without an overload, the lag adds at most [catalog.AnswerWait] to an answerWindow.
 func (n *Voter) lag() time.Duration {
 	lag, _ := n.gossiper.Lag()
-	if !n.overloaded() {
-		return min(lag, n.slowestAnswer()/4)
+	if n.quiet != nil && n.quiet.hasQuorum && !n.overloaded() {
+		return min(lag, catalog.AnswerWait(n.timing)/4)
 	}
 	return lag
 }
 
-// shortestRoundTrip is a peer's shortest recent round-trip time, and when it was measured.
-type shortestRoundTrip struct{ took, at time.Duration }
+// roundTrip is how long a peer took to answer a call, and when the answer came.
+type roundTrip struct{ took, at time.Duration }
+
+// roundTrips has a peer's shortest recent round trip, and its latest.
+type roundTrips struct{ quickest, latest roundTrip }
 
 // quickestLasts is how long a peer's shortest round-trip time stays valid, as a multiple of T_fail. It expires
 // because the peer may move to a more distant machine.
@@ -38,15 +42,19 @@ func (n *Voter) noteAnswerTime(c call) {
 	if n.Peer(c.To) == nil && !slices.Contains(n.list, c.To) {
 		return // an entry for an unknown address would never be removed
 	}
-	last, known := n.quickest[c.To]
+	trips, known := n.roundTrips[c.To]
 	took := n.clock - c.At
 	slower := known && took > n.answerTime(c.To)+n.timing.Heartbeat
 	if !c.unreached && !c.isSearch && (took > n.slowestAnswer() || slower && n.overloaded()) {
 		n.overloadedUntil = n.clock + n.stall
 	}
-	if !known || took <= last.took || n.clock-last.at > quickestLasts*n.timing.Fail {
-		n.quickest[c.To] = shortestRoundTrip{took, n.clock}
+	if !c.unreached {
+		trips.latest = roundTrip{took, n.clock}
 	}
+	if !known || took <= trips.quickest.took || n.clock-trips.quickest.at > quickestLasts*n.timing.Fail {
+		trips.quickest = roundTrip{took, n.clock}
+	}
+	n.roundTrips[c.To] = trips
 }
 
 // noteBacklog checks, for an answered call, whether the node is behind with its own event queue. An answer that is
@@ -86,18 +94,23 @@ func (n *Voter) behind() bool { return n.backlogged() || n.lag() > n.timing.Goss
 // answerTime returns how long a call to a peer takes when nobody is busy, or 0 if the peer has never answered. It
 // allows two round trips, because the call may need a new connection.
 func (n *Voter) answerTime(peer gossip.Address) time.Duration {
-	return min(2*n.quickest[peer].took, catalog.AnswerWait(n.timing))
+	return min(2*n.roundTrips[peer].quickest.took, catalog.AnswerWait(n.timing))
 }
 
-// answerWindow returns the time within which a running peer normally answers a call.
+// answerWindow returns the time within which a running peer normally answers a call. The peer's latest answer counts for
+// Stall, because quick answers of others lower the lag, also if the way to this one has become longer.
 func (n *Voter) answerWindow(peer gossip.Address) time.Duration {
-	return max(n.timing.Fail/12, n.answerTime(peer)+4*n.lag())
+	window := max(n.timing.Fail/12, n.answerTime(peer)+4*n.lag())
+	if latest := n.roundTrips[peer].latest; n.clock-latest.at < n.stall {
+		return max(window, min(2*latest.took, catalog.AnswerWait(n.timing)))
+	}
+	return window
 }
 
 // knockTimeout returns the timeout of a TCP probe for a late call. It is longer for a peer that has never answered, which
 // may be far away. If that peer has probably failed, the first probe is short all the same, and the next ones correct it.
 func (n *Voter) knockTimeout(late call) time.Duration {
-	if _, known := n.quickest[late.To]; known || late.expectsSilence && !n.state.GivenUp(late.To) {
+	if _, known := n.roundTrips[late.To]; known || late.expectsSilence && !n.state.GivenUp(late.To) {
 		return n.answerWindow(late.To)
 	}
 	return max(n.answerWindow(late.To), n.timing.Fail/4)

@@ -59,12 +59,21 @@ func (n *Voter) routine(c call) bool { return n.quiet != nil && n.quiet.watched 
 // walkGrowth is how many more members a step of a walk calls for each accused member in a run of silent ones.
 const walkGrowth = 8
 
+// stepTime returns how long a walk waits for a peer before it calls the next one too. Without an overload that further
+// call does no harm, so the walk allows for only half of the lag that an answerWindow does.
+func (n *Quiet) stepTime(peer gossip.Address) time.Duration {
+	if n.overloaded() {
+		return n.answerWindow(peer)
+	}
+	return max(n.timing.Fail/12, n.answerWindow(peer)-2*n.lag())
+}
+
 // continueWalk sends the summary to the next member of the walk, unless the previous call is pending and not overdue
 // yet. In a run of silent members it calls several at once, so that it soon finds the end of a lost rack.
 func (n *Quiet) continueWalk() {
 	w := &n.walk
 	if _, waiting := n.purposes[w.call]; waiting {
-		if n.clock-w.at <= n.answerWindow(w.peer) {
+		if n.clock-w.at <= n.stepTime(w.peer) {
 			return
 		}
 		w.gap = true

@@ -42,8 +42,8 @@ type Voter struct {
 	farewell farewell
 	// lastProbed is the member that probeSilent called last. Before the first probe it is the node's own address.
 	lastProbed gossip.Address
-	// quickest holds each peer's shortest recent round-trip time.
-	quickest map[gossip.Address]shortestRoundTrip
+	// roundTrips has an entry for each peer that has answered.
+	roundTrips map[gossip.Address]roundTrips
 	// backlogUntil is the time until which the node assumes that it is behind with its events. See noteBacklog.
 	backlogUntil time.Duration
 	// overloadedUntil is the time until which the node assumes that its peers are busy. See overloaded.
@@ -66,7 +66,7 @@ func newVoter(core protocol.Core, c catalog.Config, now time.Time, quiet *Quiet)
 	n := &Voter{
 		Core: core, quiet: quiet, self: c.Self, clusterID: cmp.Or(c.ClusterID, gossip.ClusterID), timing: c.Timing,
 		rand: c.Random, origin: now, now: now, purposes: map[uint64]purpose{}, failed: agreement.Failures{},
-		lastProbed: c.Self, quickest: map[gossip.Address]shortestRoundTrip{},
+		lastProbed: c.Self, roundTrips: map[gossip.Address]roundTrips{},
 		stall: max(c.Stall, c.Timing.Fail), departed: map[gossip.Address]departure{},
 		state: agreement.New(agreement.Config{
 			Self: c.Self, Heartbeat: c.Timing.Heartbeat, Fail: c.Timing.Fail, Stall: c.Stall, Outage: c.Outage,
