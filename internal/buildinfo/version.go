@@ -10,7 +10,7 @@ import (
 )
 
 // Release is the version number of this source. docs/UPGRADING.md says what it promises.
-const Release = "1.3.0"
+const Release = "1.4.0"
 
 // commit is the commit of a release archive. The linker sets it.
 var commit string
