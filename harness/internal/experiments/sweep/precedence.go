@@ -30,8 +30,8 @@ var intervals = []string{"heartbeat", "gossip", "fail"}
 // mean the absence of that suffix, as in protocol=brr,brr+phi.
 var rules = []string{"freshness", "agree", "detector", "phi-threshold"}
 
-// withoutSuffix has the options of a cluster line that a suffix can set, with their values if there is no suffix.
-var withoutSuffix = map[string]string{"freshness": "arrival", "detector": "timeout"}
+// withoutSuffix has the settings that a suffix can set, with their values if there is no suffix.
+var withoutSuffix = map[string]string{"freshness": "arrival", "detector": "timeout", "agree": "off"}
 
 // hasSuffix reports whether a detector's name has the suffix of a setting.
 func hasSuffix(name, setting string) bool {
@@ -169,7 +169,12 @@ func (r *row) findReplaced(lines []syntax.Line, protocol string) {
 		if !strings.Contains(l.Args[1], "$") && (r.Values["protocol"] != "" || r.given.Given("PROTOCOL") && !repeats) {
 			r.Replaces = append(r.Replaces, "protocol")
 		}
-		for _, option := range l.Args[2:] {
+		options := l.Args[2:]
+		if suffixes, open := strings.CutPrefix(l.Args[1], "$PROTOCOL"); open {
+			added, _ := detectors.Parse("brr" + suffixes) // any gossip protocol takes all suffixes
+			options = slices.Concat(added.Suffixes, options)
+		}
+		for _, option := range options {
 			setting, _, _ := strings.Cut(option, "=")
 			byProtocol := r.Axes[setting] == "protocol" && slices.Contains(r.Replaces, setting)
 			if byProtocol && !hasSuffix(r.Values["protocol"], setting) {
