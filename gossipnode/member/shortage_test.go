@@ -96,20 +96,27 @@ func failingWhile(short *atomic.Bool, lack error, dial dialFunc) dialFunc {
 	}
 }
 
+// pairWithShortage returns two members at rest. The first has no descriptors while short is set.
+func pairWithShortage(t *testing.T, short *atomic.Bool) (n *membertest.Network, cluster, peer *member.Cluster) {
+	t.Helper()
+	n = membertest.NewNetwork()
+	first := n.Config(numbered(0))
+	first.Logger = slog.New(logs)
+	peer = join(t, first)
+	c := n.Config(numbered(1), peer.Name())
+	c.Logger, c.Dial = slog.New(logs), failingWhile(short, syscall.EMFILE, c.Dial)
+	cluster = join(t, c)
+	pass(5 * fail)
+	return n, cluster, peer
+}
+
 // The time without descriptors is no part of the wait, which would otherwise be over at the first real call.
 func TestTheWaitBeginsAfterALackOfDescriptors(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		n := membertest.NewNetwork()
 		var short atomic.Bool
-		first := n.Config(numbered(0))
-		first.Logger = slog.New(logs)
-		peer := join(t, first)
-		c := n.Config(numbered(1), peer.Name())
-		c.Logger, c.Dial = slog.New(logs), failingWhile(&short, syscall.EMFILE, c.Dial)
-		cluster := join(t, c)
-		pass(5 * fail)
+		n, cluster, peer := pairWithShortage(t, &short)
 		short.Store(true)
-		n.CutOneWay(c.Name, peer.Name()) // ends the open connection
+		n.CutOneWay(cluster.Name(), peer.Name()) // ends the open connection
 		pass(10 * fail)
 		short.Store(false)
 		if pass(fail); len(cluster.Current()) != 2 {
@@ -125,15 +132,8 @@ func TestTheWaitBeginsAfterALackOfDescriptors(t *testing.T) {
 func TestAShortPauseAfterALackOfDescriptorsGivesNoVerdict(t *testing.T) {
 	for lack := 3 * fail; lack < 6*fail; lack += fail / 4 {
 		synctest.Test(t, func(t *testing.T) {
-			n := membertest.NewNetwork()
 			var short atomic.Bool
-			first := n.Config(numbered(0))
-			first.Logger = slog.New(logs)
-			peer := join(t, first)
-			c := n.Config(numbered(1), peer.Name())
-			c.Logger, c.Dial = slog.New(logs), failingWhile(&short, syscall.EMFILE, c.Dial)
-			cluster := join(t, c)
-			pass(5 * fail)
+			n, cluster, peer := pairWithShortage(t, &short)
 			short.Store(true)
 			n.Pause(peer.Name()) // the call on the open connection waits, and the TCP probes fail
 			pass(lack)
