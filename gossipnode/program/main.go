@@ -72,7 +72,7 @@ type settings struct {
 	Set              []string `help:"Set a parameter of the cluster's detector, such as cleanup=3 for classic. May be repeated." placeholder:"NAME=VALUE"`
 	command.Intervals
 	Stall        time.Duration      `help:"How long a member may be silent although its machine accepts connections. Needs --agree or --protocol library. The default is --fail, or three times that under library." placeholder:"6s"`
-	Outage       time.Duration      `help:"How long a member's machine may be unreachable: at least --fail, and at most --stall. Needs --agree or --protocol library. The default is the value of --stall if you set it. Otherwise it is --fail, but under library 1.25 times --fail, or 3 times with --quorum." placeholder:"2.5s"`
+	Outage       time.Duration      `help:"How long a member's machine may be unreachable: at least --fail, and at most --stall. Needs --agree or --protocol library. The default is the value of --stall if you set it. Otherwise it is --fail. Under library it is 1.25 times --fail, or 3 times with --quorum." placeholder:"2.5s"`
 	Recover      time.Duration      `help:"How long a process that was declared failed must keep answering before it counts as alive again. Needs --agree or --protocol library. The default is 0s, or --fail under library." placeholder:"2s"`
 	Quorum       int                `help:"Declare nobody failed while this node reaches fewer than this many voting nodes, itself included. Needs --agree or --protocol library. By default, a group without a majority goes on by itself after 30 times --fail." placeholder:"N"`
 	Align        bool               `help:"Align rounds with the wall clock. With --no-align they start at connect, as in the original." default:"true" negatable:""`

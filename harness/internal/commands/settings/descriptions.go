@@ -35,8 +35,8 @@ var descriptions = map[string]string{
 		"received) or emission (an estimate of when it was first sent).",
 
 	"BEGIN": "When a test case starts: joined (as soon as all nodes know each other) or settled (after the extra " +
-		"traffic of joining has ended, which gives comparable times). The default becomes joined above 32 nodes, " +
-		"or above about 128 when measure uses the simulator.",
+		"traffic of joining has ended, which gives comparable times). Large clusters default to joined: those above " +
+		"32 nodes, or above about 128 when measure uses the simulator.",
 	"SEED":         "Seed for random choices. The same seed repeats a simulated run exactly.",
 	"KEY":          "Authenticate and encrypt all calls: new (a fresh key), a file from 'gossiprpc key', or off.",
 	"TOGETHER":     "Number of clusters to run in parallel.",

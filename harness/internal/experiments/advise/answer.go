@@ -209,7 +209,7 @@ func (p prediction) pausesSeen() string {
 // sureness says what the simulation shows, and what not.
 func (q requirements) sureness(p prediction) string {
 	var b strings.Builder
-	b.WriteString("T_fail is the silence after which a node is suspected. " +
+	b.WriteString("T_fail is the timeout for a silent node. " +
 		"In a false failure, a running node is declared failed.\n")
 	if p.alarms == 0 {
 		fmt.Fprintf(&b, "How sure is that? No false failure in %s proves only that there are fewer than %s a week (95 %% confidence). ",

@@ -50,7 +50,7 @@ func (q requirements) aboutRacks(c Candidate) string {
 	case !c.cluster().NodesVote():
 		return text + "\n"
 	case 2*left < q.Nodes:
-		text += fmt.Sprintf(" They have no majority, so they wait for %s first.", brief(c.MajorityWait()))
+		text += fmt.Sprintf(" They have no majority, so their verdicts wait for %s.", brief(c.MajorityWait()))
 	}
 	text += " With the setting Quorum, nodes declare others failed only while at least that many can reach each " +
 		fmt.Sprintf("other. This advice does not set it. If you set it to a majority, %d, the nodes that are left ", quorum)
@@ -66,6 +66,6 @@ func (c Candidate) aboutOutage() string {
 	if outage, _ := c.Timeouts(); catalog.StyleOf(c.Protocol) != catalog.Library || outage >= want {
 		return ""
 	}
-	return fmt.Sprintf("With a Quorum, also raise Outage to %s, which delays the verdicts after a power loss. "+
-		"Otherwise both sides of a network partition may be ready at once.\n", brief(want))
+	return fmt.Sprintf("A Quorum also needs an Outage of %s, or both sides of a network partition may act at once. "+
+		"That slows the detection of any power loss.\n", brief(want))
 }

@@ -146,7 +146,7 @@ func TestWhetherAQuorumStopsTheVerdictsOnARack(t *testing.T) {
 
 // TestWhatAdviseSaysOfAQuorumHolds runs the library with the Quorum and the Outage that the answer names.
 func TestWhatAdviseSaysOfAQuorumHolds(t *testing.T) {
-	named := regexp.MustCompile(`(?s)majority, (\d+), the nodes that are left (still)?.*raise Outage to (\S+),`)
+	named := regexp.MustCompile(`(?s)majority, (\d+), the nodes that are left (still)?.*needs an Outage of (\S+),`)
 	for _, c := range []Conditions{{Nodes: 4, Racks: 2}, {Nodes: 5, Racks: 3}} {
 		text := requirements{Conditions: c}.aboutRacks(libraryDefaults())
 		found := named.FindStringSubmatch(text)
