@@ -51,6 +51,9 @@ func (n *Voter) noteAnswerTime(c call) {
 	if !c.unreached {
 		trips.latest = roundTrip{took, n.clock}
 	}
+	if n.quiet != nil {
+		n.slowness = max(4*min(took, n.timing.Fail/2), n.slowness*3/4)
+	}
 	if !known || took <= trips.quickest.took || n.clock-trips.quickest.at > quickestLasts*n.timing.Fail {
 		trips.quickest = roundTrip{took, n.clock}
 	}

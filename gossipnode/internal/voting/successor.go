@@ -21,8 +21,8 @@ type successorWalk struct {
 	ahead []gossip.Address
 	// unanswered lists the members that the walk has called after the farthest one that has answered.
 	unanswered []gossip.Address
-	// call is the ID of the walk's latest call, or 0 if it has made none.
-	call uint64
+	// first and call are the IDs of the walk's first and latest call, or 0 if it has made none.
+	first, call uint64
 	// peer and at are the target and the start time of the walk's latest call.
 	peer gossip.Address
 	at   time.Duration
@@ -59,8 +59,8 @@ func (n *Voter) routine(c call) bool { return n.quiet != nil && n.quiet.watched 
 // walkGrowth is how many more members a step of a walk calls for each accused member in a run of silent ones.
 const walkGrowth = 8
 
-// stepTime returns how long a walk waits for a peer before it calls the next one too. Without an overload that further
-// call does no harm, so the walk allows for only half of the lag that an answerWindow does.
+// stepTime returns how long a walk waits for a peer before it calls the next one too. Without an overload a further
+// call is cheap, so the walk allows for only half of the lag that an answerWindow does.
 func (n *Quiet) stepTime(peer gossip.Address) time.Duration {
 	if n.overloaded() {
 		return n.answerWindow(peer)
@@ -91,18 +91,23 @@ func (n *Quiet) continueWalk() {
 	for _, a := range w.ahead[:count] {
 		covers := w.peer != ""
 		w.peer, w.at, w.unanswered = a, n.clock, append(w.unanswered, a)
-		w.call = n.sendSummary(a)
+		if w.call = n.sendSummary(a); !covers {
+			w.first = w.call
+		}
 		n.trackProbe(w.call, a, purpose{alwaysCounts: covers, expectsSilence: run > 0})
 	}
 	w.ahead = w.ahead[count:]
 }
 
-// ended handles the outcome of a call. The walk is finished when its latest call is answered without a gap.
+// ended handles the outcome of a call. The walk is finished when its latest call is answered without a gap. If its
+// first one is, the successor was only slow, and the further calls do not matter.
 func (w *successorWalk) ended(c call, o callOutcome) {
 	if o == answered {
 		w.unanswered = w.unanswered[slices.Index(w.unanswered, c.To)+1:]
 	}
 	switch {
+	case c.id == w.first && o == answered && !c.gap:
+		*w = successorWalk{}
 	case c.wakes || c.To != w.peer || c.At != w.at:
 	case o != answered:
 		w.gap = true

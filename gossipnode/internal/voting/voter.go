@@ -44,6 +44,8 @@ type Voter struct {
 	lastProbed gossip.Address
 	// roundTrips has an entry for each peer that has answered.
 	roundTrips map[gossip.Address]roundTrips
+	// slowness is how long a call on a new connection may take, to judge by recent answers. Only a quiet node has one.
+	slowness time.Duration
 	// backlogUntil is the time until which the node assumes that it is behind with its events. See noteBacklog.
 	backlogUntil time.Duration
 	// overloadedUntil is the time until which the node assumes that its peers are busy. See overloaded.
@@ -181,7 +183,7 @@ func (n *Voter) Due() time.Duration {
 // noteBeat passes the node's own heartbeat to the agreement, and checks the pending calls. A late call already counts
 // as unanswered, because it may take long to fail. It may also trigger a TCP probe.
 func (n *Voter) noteBeat() {
-	n.decide(agreement.Beat{Generation: n.own().Generation, Heartbeat: n.own().Heartbeat})
+	n.decide(agreement.Beat{Generation: n.own().Generation, Heartbeat: n.own().Heartbeat, Slowness: n.slowness})
 	n.tendEndpoints()
 	var knocks []call
 	for _, c := range n.sortedCalls(func(c call) bool { return c.knockFor == 0 }) {
