@@ -18,15 +18,15 @@ import (
 // WriteRecipe writes BASE-how.txt, which says how to make the tables beside it again. It has the command line of
 // this process, the program's version, and further lines.
 func WriteRecipe(base string, lines ...string) error {
-	program := commandhint.Program()
-	if program == commandhint.Path(os.Args[0]) { // the file is for other machines too
-		program = commandhint.Path(filepath.Base(os.Args[0]))
-	}
-	words := []string{program}
+	var words []string
 	for _, word := range os.Args[1:] {
 		words = append(words, commandhint.Path(word))
 	}
-	command := strings.Join(words, " ")
+	arguments := strings.Join(words, " ")
+	command := commandhint.Command(arguments, arguments)
+	if command == commandhint.Path(os.Args[0])+" "+arguments { // the file is for other machines too
+		command = commandhint.Path(filepath.Base(os.Args[0])) + " " + arguments
+	}
 	text := fmt.Sprintf("command: %s\nversion: %s\n%s\n", command, buildinfo.Version(), strings.Join(lines, "\n"))
 	return os.WriteFile(base+"-how.txt", []byte(text), 0o644)
 }
