@@ -51,9 +51,6 @@ func (n *Voter) noteAnswerTime(c call) {
 	if !c.unreached {
 		trips.latest = roundTrip{took, n.clock}
 	}
-	if n.quiet != nil {
-		n.slowness = max(4*min(took, n.timing.Fail/2), n.slowness*3/4)
-	}
 	if !known || took <= trips.quickest.took || n.clock-trips.quickest.at > quickestLasts*n.timing.Fail {
 		trips.quickest = roundTrip{took, n.clock}
 	}
@@ -157,7 +154,7 @@ func (n *Voter) congested() bool {
 }
 
 // delay returns what a quiet node takes from an answer for its estimate of the lag: see [protocol.Gossiper.CorrectLag].
-// It counts only the time by which the answer exceeded the peer's usual answer time.
+// It counts only the time by which the answer exceeded the peer's usual answer time. It also updates n.slowness.
 func (n *Quiet) delay(c call, lag time.Duration) (_, took time.Duration) {
 	// Searches do not count. An alias has no usual answer time, because it leads to near and far members.
 	if c.isSearch {
@@ -171,8 +168,9 @@ func (n *Quiet) delay(c call, lag time.Duration) (_, took time.Duration) {
 	}
 	// A calm node makes so few calls that an old slow answer would count for many seconds. So start afresh.
 	if n.calm() {
-		lag = 0
+		lag, n.slowness = 0, 0
 	}
+	n.slowness = max(4*min(n.clock-c.At, n.timing.Fail/2), n.slowness*3/4)
 	// The increase is capped. Otherwise, after one network stall, no call would count as late for many seconds.
 	return lag, min(n.clock-c.At-n.answerTime(c.To), n.timing.Fail/2)
 }
