@@ -74,15 +74,16 @@ func (s *State) decide(m *member, open bool) {
 }
 
 // suspect reports whether a member has been silent for long enough to be suspected: normally T_fail/2, and up to 2*T_fail
-// while answers are slow. With [Config.Second] it is 2*T_fail if no other member accuses it, because a bad link is then
-// more likely than a failure.
+// while answers are slow and no verdict is near. With [Config.Second] it is 2*T_fail if no other member accuses it,
+// because a bad link is then more likely than a failure.
 func (s *State) suspect(m *member) bool {
 	silent := s.silentFor(m)
 	if m.silence.untried() && !s.seconded(m) {
 		return false
 	}
+	overdue := silent >= s.slowness || m.silence.cause == Refused || !m.silence.agreedAt.IsZero()
 	return silent >= 2*s.config.Fail ||
-		silent >= max(s.config.Fail/2, s.slowness) && (!s.config.Second || s.CutOff() || s.seconded(m))
+		silent >= s.config.Fail/2 && overdue && (!s.config.Second || s.CutOff() || s.seconded(m))
 }
 
 // seconded reports whether another member also accuses the silent member m. It is also true if the node's own vote is

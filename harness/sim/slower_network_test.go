@@ -21,7 +21,7 @@ type slowerNetwork struct {
 	seed      uint64
 }
 
-// run checks that the members raise hardly any alarm, and are soon as quiet as before.
+// run checks that the members raise hardly any alarm, and are soon as quiet as before. Then one dies.
 func (s slowerNetwork) run(t *testing.T) {
 	t.Helper()
 	c := simtest.Config(t, "library")
@@ -64,6 +64,15 @@ func (s slowerNetwork) run(t *testing.T) {
 	if events[agreement.Failed] > 0 || events[agreement.Suspected] > s.size/2 {
 		t.Errorf("%d verdicts and %d suspicions, want no verdict, and few suspicions", events[agreement.Failed],
 			events[agreement.Suspected])
+	}
+	if s.roundTrip > 400*time.Millisecond {
+		return
+	}
+	clear(events)
+	[]func(...string){w.Kill, w.Unplug}[s.seed/2%2](w.Nodes()[0])
+	if w.Run(guarantee(s.size)); events[agreement.Failed] != s.size-1 || events[agreement.Suspected] < s.size-1 {
+		t.Errorf("%d suspicions and %d verdicts after a death, want one of each from all %d others",
+			events[agreement.Suspected], events[agreement.Failed], s.size-1)
 	}
 }
 
