@@ -177,9 +177,17 @@ func (r *row) findReplaced(lines []syntax.Line, protocol string) {
 		for _, option := range options {
 			setting, _, _ := strings.Cut(option, "=")
 			byProtocol := r.Axes[setting] == "protocol" && slices.Contains(r.Replaces, setting)
-			if byProtocol && !hasSuffix(r.Values["protocol"], setting) {
+			if byProtocol && !hasSuffix(r.Values["protocol"], setting) && (setting != "agree" || r.monitored()) {
 				r.Values[setting] = withoutSuffix[setting] // as a flag, for the command that repeats only this row
 			}
 		}
 	}
+}
+
+// monitored reports whether the settings leave the row its monitor. Without one, nodes always agree.
+func (r *row) monitored() bool {
+	if value, varies := r.Values["monitor"]; varies {
+		return value == "on"
+	}
+	return !r.given.Choice.Alone()
 }
