@@ -64,8 +64,7 @@ for name in "$@"; do
 		cp "$out/compare-8-real-patience.png" docs/figures/patience.png
 		;;
 	library)
-		compare compare-8-real library memberlist --backend docker --conditions crash,rack,pause,blip,lossy \
-			--repeat 5 --together 6
+		compare compare-8-real library memberlist --backend docker --conditions lossy --repeat 5 --together 5
 		;;
 	rack)
 		compare compare-48-real library memberlist --nodes 48 --backend docker --conditions rack --calm 5s \
