@@ -17,6 +17,9 @@ type member struct {
 	// startedAt is when the node first heard of the member's current process.
 	startedAt time.Time
 	life      processState
+	// outdated is set if the member has given signs of life since the last heartbeat of this generation. Its clock was
+	// set back, and the process that answers in its place will take a higher generation when it hears of this one.
+	outdated bool
 	// decides is set if the member takes part in votes, as its app version shows. Python nodes do not.
 	decides bool
 
@@ -208,6 +211,9 @@ func (s *State) readEntry(m *member, e gossip.DigestEntry, row gossip.Row, aged 
 	}
 	if e.Generation > m.generation {
 		m.row, m.startedAt = noRow, s.now
+		if m.outdated = m.active() && row.Age > s.now.Sub(m.aliveAt)+s.config.Fail; m.outdated {
+			m.beatAt = time.Time{} // or the node would pass this entry on with the age of the running process
+		}
 		if m.life != nameOnly || m.status == Gone {
 			m.life = restarted
 		}
@@ -265,12 +271,15 @@ func (s *State) alive(m *member, at time.Time) {
 	if m.silent() && latest(m.aliveAt, at).After(m.silence.since) {
 		s.endSilence(m)
 	}
-	m.aliveAt = latest(m.aliveAt, at)
+	m.aliveAt, m.outdated = latest(m.aliveAt, at), m.outdated && !at.After(m.aliveAt)
 }
 
 func (s *State) endSilence(m *member) {
 	if m.silence.accusing {
 		m.rowAt = time.Time{} // its row dates from before its silence, so it must not count as a vote
+	}
+	if s.now.Sub(m.silence.presentAt) < s.config.Fail {
+		m.silence.presentAt = time.Time{} // it comes from the first signs of this return
 	}
 	ended := m.failure.absence
 	if m.active() {

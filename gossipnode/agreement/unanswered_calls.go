@@ -222,7 +222,7 @@ func (m *member) hangs(in Unanswered) bool {
 // wait returns how long a member may be silent before a verdict. The wait depends on how its calls fail.
 func (s *State) wait(m *member) time.Duration {
 	switch {
-	case m.silence.cause == Refused:
+	case m.silence.cause == Refused && !m.outdated:
 		return s.config.Fail
 	case m.silence.cause == Unreachable && !m.accepts():
 		return s.config.Outage

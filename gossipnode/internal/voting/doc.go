@@ -29,6 +29,7 @@
 //   - accuses: a vote must be newer than the silence, and must not come from a member that the node accuses.
 //   - accuses: a member that has never heard of the target votes against it, once it has run for T_fail.
 //   - half: members that are declared failed but answer again may vote, and all failed ones then count.
+//   - wait: a refusal by a process whose clock was set back counts like a stall, so it has time for a new generation.
 //   - waitEnds: the wait starts with an earlier accusation by a peer, but at most T_fail before the agreement.
 //   - takeoverDelay: with a quorum, the library waits longer for a larger group, which needs longer to notice a partition.
 //   - failed: a call that began after the agreement must have failed too.
