@@ -67,7 +67,18 @@ func (s *State) counts(m *member) bool {
 	if m.life == nameOnly {
 		return !m.buried && !m.outvoted && s.now.Before(s.namesCountUntil)
 	}
-	return !m.silent() || s.now.Sub(s.absentSince(m)) < s.majorityWait()
+	return !s.looping(m) && (!m.silent() || s.now.Sub(s.absentSince(m)) < s.majorityWait())
+}
+
+// looping reports whether a member has had only short-lived processes for the whole wait.
+func (s *State) looping(m *member) bool {
+	return s.shortLived(m) && s.now.Sub(m.loopBeganAt) >= s.majorityWait()
+}
+
+// shortLived reports whether the member's process has started just now, and has not been seen to live for T_fail. In a
+// fast crash loop one such process follows the other. None of them votes, and the node may never find one silent.
+func (s *State) shortLived(m *member) bool {
+	return s.now.Sub(m.startedAt) < 3*s.config.Fail && m.aliveAt.Sub(m.startedAt) < s.config.Fail
 }
 
 // period is a span of time.
@@ -138,7 +149,7 @@ func (s *State) called(from gossip.Address) {
 // signs may be those of a new process in a crash loop.
 func (s *State) listed(t *unansweredPeriod) {
 	if s.now.Sub(t.listed.ended) > 2*s.config.Fail {
-		t.listed.began = s.now
+		t.listed.began, t.presentBefore = s.now, t.presentAt
 	}
 	if t.listed.ended = s.now; s.now.Sub(t.listed.began) >= s.config.Fail {
 		t.presentAt = s.now

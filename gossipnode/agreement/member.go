@@ -16,7 +16,9 @@ type member struct {
 	beatAt time.Time
 	// startedAt is when the node first heard of the member's current process.
 	startedAt time.Time
-	life      processState
+	// loopBeganAt is the same for the first of the processes that have followed each other quickly: see [State.shortLived].
+	loopBeganAt time.Time
+	life        processState
 	// outdated is set if the member has given signs of life since the last heartbeat of this generation. Its clock was
 	// set back, and the process that answers in its place will take a higher generation when it hears of this one.
 	outdated bool
@@ -210,6 +212,9 @@ func (s *State) readEntry(m *member, e gossip.DigestEntry, row gossip.Row, aged 
 		return false
 	}
 	if e.Generation > m.generation {
+		if !s.shortLived(m) {
+			m.loopBeganAt = s.now
+		}
 		m.row, m.startedAt = noRow, s.now
 		if m.outdated = m.active() && row.Age > s.now.Sub(m.aliveAt)+s.config.Fail; m.outdated {
 			m.beatAt = time.Time{} // or the node would pass this entry on with the age of the running process
@@ -278,8 +283,9 @@ func (s *State) endSilence(m *member) {
 	if m.silence.accusing {
 		m.rowAt = time.Time{} // its row dates from before its silence, so it must not count as a vote
 	}
-	if s.now.Sub(m.silence.presentAt) < s.config.Fail {
-		m.silence.presentAt = time.Time{} // it comes from the first signs of this return
+	// The first signs of this return may have seemed to continue the last ones of an earlier life.
+	if t := &m.silence; s.now.Sub(t.presentAt) < s.config.Fail && s.now.Sub(t.listed.began) < 3*s.config.Fail {
+		t.presentAt = t.presentBefore
 	}
 	ended := m.failure.absence
 	if m.active() {

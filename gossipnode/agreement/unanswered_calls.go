@@ -45,9 +45,9 @@ type unansweredPeriod struct {
 	// exhaustedAt is when a call last failed or waited for lack of a descriptor. triedAt is set no earlier.
 	exhaustedAt time.Time
 	// listed is the latest period in which the member kept calling the node, or callers kept listing it as alive. presentAt
-	// is the end of the latest one that has counted: see [State.listed].
-	listed    period
-	presentAt time.Time
+	// is the end of the latest one that has counted: see [State.listed]. presentBefore is its value when listed began.
+	listed                   period
+	presentAt, presentBefore time.Time
 	// agreedAt is when half of the members came to accuse the member. It is zero while fewer do.
 	agreedAt time.Time
 	// accusing is set once the silence is more than a single lost call. The node then accuses the member in its own
@@ -204,7 +204,13 @@ func (s *State) witnessed(m *member) bool {
 	if !s.config.Witness || !s.dialedAt.Before(m.silence.since) {
 		return true
 	}
-	return s.stand().counted <= 2
+	counted := s.stand().counted
+	for _, other := range s.sorted {
+		if other.votes() && s.silentFor(other) < s.config.Fail && s.looping(other) {
+			counted-- // it is heard, but no witness
+		}
+	}
+	return counted <= 2
 }
 
 // Accepts reports whether the machine of the member a has accepted a TCP probe since the member's last sign of life.

@@ -85,3 +85,60 @@ func TestADeadProcessWithAWrongClockCausesNoVerdictOnItsSuccessor(t *testing.T) 
 		w.Run(time.Minute)
 	}
 }
+
+// Members that the small side could not call, but that have called it all the time, were not absent.
+func TestRestartsBehindABrokenLinkDoNotShortenTheWait(t *testing.T) {
+	needs.Seconds(t)
+	needs.NoRaceDetector(t)
+	for seed := range needs.BySize[uint64](12, 60) {
+		watching := false
+		w := libraryWithVerdicts(t, 5, seed, func(judge, of string) {
+			if watching && judge <= "node2" {
+				t.Errorf("seed %d: %s declares %s failed before the wait is over", seed, judge, of)
+			}
+		})
+		small, large := slices.Clone(w.Nodes()[:2]), slices.Clone(w.Nodes()[2:])
+		setCalls := func(how sim.Breakage) {
+			for _, from := range small {
+				for _, to := range large {
+					w.Break(from, to, how)
+				}
+			}
+		}
+		setCalls(sim.Dropping)
+		w.Run(70 * time.Second)
+		for range 1 + seed%3*4 {
+			w.Kill(large...)
+			w.Restart(large...)
+			w.Run(time.Duration(5+seed%2*5) * time.Second)
+		}
+		setCalls(sim.Unbroken)
+		w.Run(time.Second)
+		w.Partition(small)
+		watching = true
+		w.Run(45 * time.Second)
+	}
+}
+
+// In a fast loop, the members are never down for as long as a verdict takes.
+func TestAFastCrashLoopHidesNoDeath(t *testing.T) {
+	needs.Seconds(t)
+	needs.NoRaceDetector(t)
+	for seed := range needs.BySize[uint64](12, 60) {
+		r, found := rand.New(rand.NewPCG(seed, 4)), false
+		w := libraryWithVerdicts(t, 5, seed, func(judge, of string) { found = found || judge == "node1" && of == "node2" })
+		looping := slices.Clone(w.Nodes()[2:])
+		up, down := 50*time.Millisecond+time.Duration(r.Int64N(5e8)), 500*time.Millisecond+time.Duration(r.Int64N(1e9))
+		w.Kill("node2")
+		for began := w.Elapsed(); !found; {
+			if w.Elapsed()-began > 150*time.Second {
+				t.Errorf("seed %d, up for %v and down for %v: no verdict about node2", seed, up, down)
+				break
+			}
+			w.Kill(looping...)
+			w.Run(down)
+			w.Restart(looping...)
+			w.Run(up)
+		}
+	}
+}
