@@ -75,10 +75,11 @@ func (s *State) looping(m *member) bool {
 	return s.shortLived(m) && s.now.Sub(m.loopBeganAt) >= s.majorityWait()
 }
 
-// shortLived reports whether the member's process has started just now, and has not been seen to live for T_fail. In a
-// fast crash loop one such process follows the other. None of them votes, and the node may never find one silent.
+// shortLived reports whether the member's process is younger than T_fail, or has just fallen silent at that age. In a fast
+// crash loop one such process follows the other. None votes, and the node may never find one silent.
 func (s *State) shortLived(m *member) bool {
-	return s.now.Sub(m.startedAt) < 3*s.config.Fail && m.aliveAt.Sub(m.startedAt) < s.config.Fail
+	age := s.now.Sub(m.startedAt)
+	return age < s.config.Fail || age < 3*s.config.Fail && m.silent() && m.silence.since.Sub(m.startedAt) < s.config.Fail
 }
 
 // period is a span of time.

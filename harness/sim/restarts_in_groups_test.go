@@ -128,7 +128,7 @@ func TestAFastCrashLoopHidesNoDeath(t *testing.T) {
 		r, found := rand.New(rand.NewPCG(seed, 4)), false
 		w := libraryWithVerdicts(t, 5, seed, func(judge, of string) { found = found || judge == "node1" && of == "node2" })
 		looping := slices.Clone(w.Nodes()[2:])
-		up, down := 50*time.Millisecond+time.Duration(r.Int64N(5e8)), 500*time.Millisecond+time.Duration(r.Int64N(1e9))
+		up, down := 50*time.Millisecond+time.Duration(r.Int64N(5e8)), 500*time.Millisecond+time.Duration(r.Int64N(2e9))
 		w.Kill("node2")
 		for began := w.Elapsed(); !found; {
 			if w.Elapsed()-began > 150*time.Second {
@@ -140,5 +140,29 @@ func TestAFastCrashLoopHidesNoDeath(t *testing.T) {
 			w.Restart(looping...)
 			w.Run(up)
 		}
+	}
+}
+
+// Processes that live for T_fail are in no crash loop, although a calm node hardly hears of them.
+func TestFrequentRestartsDoNotShortenTheWait(t *testing.T) {
+	needs.Seconds(t)
+	needs.NoRaceDetector(t)
+	for life := 2500 * time.Millisecond; life < 7*time.Second; life += 700 * time.Millisecond {
+		watching := false
+		w := libraryWithVerdicts(t, 5, uint64(life), func(judge, of string) {
+			if watching && judge <= "node2" {
+				t.Errorf("lives of %v: %s declares %s failed before the wait is over", life, judge, of)
+			}
+		})
+		small, large := slices.Clone(w.Nodes()[:2]), slices.Clone(w.Nodes()[2:])
+		for range 80 * time.Second / life {
+			w.Run(life)
+			w.Kill(large...)
+			w.Restart(large...)
+		}
+		w.Run(time.Second)
+		w.Partition(small)
+		watching = true
+		w.Run(45 * time.Second)
 	}
 }
