@@ -133,7 +133,7 @@ func TestAnAnswerForTheLibraryEndsWithItsConfig(t *testing.T) {
 func TestWhetherAQuorumStopsTheVerdictsOnARack(t *testing.T) {
 	for c, want := range map[Conditions]string{
 		{Nodes: 30, Racks: 2}: "15 of the 30 nodes are left. With .*majority, 16, the nodes that are left are too few",
-		{Nodes: 31, Racks: 2}: "wait for 1m first. With .*majority, 16, the nodes that are left are too few",
+		{Nodes: 31, Racks: 2}: "verdicts wait for 1m. With .*majority, 16, the nodes that are left are too few",
 		{Nodes: 30, Racks: 3}: "20 of the 30 nodes are left. With .*majority, 16, the nodes that are left still declare",
 	} {
 		start, end, _ := strings.Cut(want, ".*")
