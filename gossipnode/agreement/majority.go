@@ -67,19 +67,7 @@ func (s *State) counts(m *member) bool {
 	if m.life == nameOnly {
 		return !m.buried && !m.outvoted && s.now.Before(s.namesCountUntil)
 	}
-	return !s.looping(m) && (!m.silent() || s.now.Sub(s.absentSince(m)) < s.majorityWait())
-}
-
-// looping reports whether a member has had only short-lived processes for the whole wait.
-func (s *State) looping(m *member) bool {
-	return s.shortLived(m) && s.now.Sub(m.loopBeganAt) >= s.majorityWait()
-}
-
-// shortLived reports whether the member's process is younger than T_fail, or has just fallen silent at that age. In a fast
-// crash loop one such process follows the other. None votes, and the node may never find one silent.
-func (s *State) shortLived(m *member) bool {
-	age := s.now.Sub(m.startedAt)
-	return age < s.config.Fail || age < 3*s.config.Fail && m.silent() && m.silence.since.Sub(m.startedAt) < s.config.Fail
+	return !m.silent() || s.now.Sub(s.absentSince(m)) < s.majorityWait()
 }
 
 // period is a span of time.

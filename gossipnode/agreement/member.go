@@ -16,9 +16,7 @@ type member struct {
 	beatAt time.Time
 	// startedAt is when the node first heard of the member's current process.
 	startedAt time.Time
-	// loopBeganAt is the same for the first of the processes that have followed each other quickly: see [State.shortLived].
-	loopBeganAt time.Time
-	life        processState
+	life      processState
 	// outdated is set if the member has given signs of life since the last heartbeat of this generation. Its clock was
 	// set back, and the process that answers in its place will take a higher generation when it hears of this one.
 	outdated bool
@@ -212,9 +210,6 @@ func (s *State) readEntry(m *member, e gossip.DigestEntry, row gossip.Row, aged 
 		return false
 	}
 	if e.Generation > m.generation {
-		if !s.shortLived(m) {
-			m.loopBeganAt = s.now
-		}
 		m.row, m.startedAt = noRow, s.now
 		if m.outdated = m.active() && row.Age > s.now.Sub(m.aliveAt)+s.config.Fail; m.outdated {
 			m.beatAt = time.Time{} // or the node would pass this entry on with the age of the running process

@@ -204,13 +204,7 @@ func (s *State) witnessed(m *member) bool {
 	if !s.config.Witness || !s.dialedAt.Before(m.silence.since) {
 		return true
 	}
-	counted := s.stand().counted
-	for _, other := range s.sorted {
-		if other.votes() && s.silentFor(other) < s.config.Fail && s.looping(other) {
-			counted-- // it is heard, but no witness
-		}
-	}
-	return counted <= 2
+	return s.stand().counted <= 2
 }
 
 // Accepts reports whether the machine of the member a has accepted a TCP probe since the member's last sign of life.

@@ -120,29 +120,6 @@ func TestRestartsBehindABrokenLinkDoNotShortenTheWait(t *testing.T) {
 	}
 }
 
-// In a fast loop, the members are never down for as long as a verdict takes.
-func TestAFastCrashLoopHidesNoDeath(t *testing.T) {
-	needs.Seconds(t)
-	needs.NoRaceDetector(t)
-	for seed := range needs.BySize[uint64](12, 60) {
-		r, found := rand.New(rand.NewPCG(seed, 4)), false
-		w := libraryWithVerdicts(t, 5, seed, func(judge, of string) { found = found || judge == "node1" && of == "node2" })
-		looping := slices.Clone(w.Nodes()[2:])
-		up, down := 50*time.Millisecond+time.Duration(r.Int64N(5e8)), 500*time.Millisecond+time.Duration(r.Int64N(2e9))
-		w.Kill("node2")
-		for began := w.Elapsed(); !found; {
-			if w.Elapsed()-began > 150*time.Second {
-				t.Errorf("seed %d, up for %v and down for %v: no verdict about node2", seed, up, down)
-				break
-			}
-			w.Kill(looping...)
-			w.Run(down)
-			w.Restart(looping...)
-			w.Run(up)
-		}
-	}
-}
-
 // Processes that live for T_fail are in no crash loop, although a calm node hardly hears of them.
 func TestFrequentRestartsDoNotShortenTheWait(t *testing.T) {
 	needs.Seconds(t)

@@ -37,7 +37,6 @@
 //   - reachesQuorum: a quorum must have given signs of life since the silence began.
 //   - called: a member is not absent while it calls, or while a caller lists it as alive.
 //   - absentSince: new processes that keep falling silent at once do not end the absence of their name.
-//   - looping: a member does not count after a whole wait of processes that have each lived for less than T_fail.
 //   - recovered: a process that was declared failed must keep answering for a while before it returns.
 //
 // No limit on calls delays a verdict, unless the node is overloaded: see Voter.probeSilent and Quiet.continueWalk.
