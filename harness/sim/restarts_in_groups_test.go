@@ -34,7 +34,7 @@ func libraryWithVerdicts(t *testing.T, size int, seed uint64, failed func(judge,
 }
 
 // A survivor that is late to notice each death lists the looping members as alive, and so does each new process.
-func TestNoRhythmOfACrashLoopHidesADeath(t *testing.T) {
+func TestACrashLoopOfAboutSixSecondsHidesNoDeath(t *testing.T) {
 	needs.Seconds(t)
 	needs.NoRaceDetector(t)
 	for seed := range needs.BySize[uint64](28, 80) {
