@@ -82,12 +82,13 @@ func (t *groundTruth) checkCutOff(s sim.Step, d agreement.Event) {
 
 // awaitsTheDead reports whether a node that has become cut off may still count a crashed one, as rule 2 says. That is so
 // if nobody has declared it failed, or if the cluster has lacked a majority since the crash. A process that starts
-// meanwhile is told to wait for it, and may miss the later verdicts.
+// meanwhile is told to wait for it, and may miss the later verdicts. News of a restart has T_fail to reach the node.
 func (t *groundTruth) awaitsTheDead(d agreement.Event) bool {
 	return slices.ContainsFunc(d.Others, func(a gossip.Address) bool {
 		name, regained := a.Name(), t.membership.connectedAt
 		judged := slices.ContainsFunc(t.nodes, func(judge string) bool { return t.declared[pair(judge, name)] > t.died[name] })
-		return !t.world.Running(name) && !t.membership.everLeft[name] &&
+		justRestarted := t.died[name] > 0 && t.world.Elapsed()-t.loop.started[name] < t.parameters.Timing.Fail
+		return (!t.world.Running(name) || justRestarted) && !t.membership.everLeft[name] &&
 			(!judged || regained > t.died[name] && t.world.Elapsed()-regained < t.majorityWait())
 	})
 }

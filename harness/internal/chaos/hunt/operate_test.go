@@ -64,11 +64,11 @@ func TestLibraryAgain(t *testing.T) {
 // In the sixth, restarted nodes cannot find the survivors, which so lack a majority although half of the nodes run.
 // In the seventh, the lives of a crash loop are so short that a node gets only their answers. In the eighth, the
 // first signs of each short life seem to continue those of the last. In the ninth, survivors tell restarted nodes of a dead
-// process whose clock was ahead.
+// process whose clock was ahead. In the tenth, a lone node says that it is cut off just after the dead have restarted.
 func TestPlansThatHaveFailed(t *testing.T) {
 	needs.Seconds(t)
 	for _, seed := range []string{
-		"8400867", "8408015", "8404414", "12102481", "12103850", "8741901", "22000120", "32005792", "32007315",
+		"8400867", "8408015", "8404414", "12102481", "12103850", "8741901", "22000120", "32005792", "32007315", "38004760",
 	} {
 		if f, err := Replay(io.Discard, "testdata/chaos-"+seed+".json"); f != nil || err != nil {
 			t.Errorf("seed %s: %v, %v", seed, f, err)
