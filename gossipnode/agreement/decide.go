@@ -26,6 +26,7 @@ import (
 // at once, counting the votes about all of them after each failed call would take all of the node's processor time.
 func (s *State) conclude(only *member) {
 	s.settle()
+	s.stuck = slices.ContainsFunc(s.unsettled, func(m *member) bool { return m.active() && s.expired(m) })
 	var silent []*member
 	for _, m := range s.unsettled {
 		switch {

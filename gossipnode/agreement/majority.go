@@ -46,7 +46,8 @@ func (s *State) stand() standing {
 		}
 		if m.votes() && s.silentFor(m) < s.config.Fail {
 			t.hears++
-		} else if !s.counts(m) {
+		}
+		if !s.counts(m) {
 			expired++
 		}
 	}
@@ -67,40 +68,20 @@ func (s *State) counts(m *member) bool {
 	if m.life == nameOnly {
 		return !m.buried && !m.outvoted && s.now.Before(s.namesCountUntil)
 	}
-	return !m.silent() || s.now.Sub(s.absentSince(m)) < s.majorityWait()
+	return !s.expired(m) && (!s.stuck || !s.loops(m))
 }
 
-// period is a span of time.
-type period struct{ began, ended time.Time }
-
-// absence is a period in which a member was absent.
-type absence struct {
-	period
-	// looping is set if a short-lived process has interrupted it.
-	looping bool
+// expired reports whether a member has been absent for the whole wait.
+func (s *State) expired(m *member) bool {
+	return m.silent() && s.now.Sub(m.silence.absentSince()) >= s.majorityWait()
 }
 
-// absence returns the present absence of a silent member. It includes the last one if a new process has ended that, and
-// has fallen silent at once. The process may have lived for up to T_fail, and the node and its peers may have needed
-// twice as long to notice its end.
-func (s *State) absence(m *member) absence {
-	a, last, brief := absence{period: period{m.silence.absentSince(), s.now}}, m.lastAbsence, 3*s.config.Fail
-	// An anonymous answer that no heartbeat has followed may be that of a new process too.
-	isNew := last.ended.Sub(m.startedAt) < brief || !s.config.Identified && last.ended.Sub(m.beatAt) > s.config.Fail
-	if isNew && a.began.Sub(last.ended) < brief && m.aliveAt.Sub(last.ended) < s.config.Fail {
-		a.began, a.looping = last.began, last.looping || m.silence.accusing
-	}
-	return a
-}
-
-// absentSince returns the time from which the wait for a silent member runs. Short lives do not count, or a member in a
-// crash loop would count for ever, and never vote. The first short life does, because a partition may follow a
-// restart by chance.
-func (s *State) absentSince(m *member) time.Time {
-	if m.lastAbsence.looping {
-		return s.absence(m).began
-	}
-	return m.silence.absentSince()
+// loops reports whether a member seems to be in a crash loop: it has restarted twice of late, or has given only anonymous
+// answers for the whole wait. Each of its lives ends its absence, and may be too short for a vote. So it would hold up
+// all verdicts for ever, and does not count while [State.stuck] is set.
+func (s *State) loops(m *member) bool {
+	return s.now.Sub(m.restartedAt[0]) < 2*s.majorityWait() ||
+		!s.config.Identified && m.answeredAt.Sub(m.beatAt) >= s.majorityWait()
 }
 
 func (s *State) majorityWait() time.Duration { return MajorityWait(s.config.Fail, s.config.Stall) }
@@ -117,11 +98,20 @@ func (s *State) misses(m *member) bool {
 // it has written since they fell silent.
 //
 // In a calm cluster of the library only the predecessor calls, and it sends no row. A node whose own calls all fail
-// cannot ask for one. So a caller that the node cannot reach lists all members as alive, until a row says otherwise.
-func (s *State) called(from gossip.Address) {
-	by := s.members[from]
+// cannot ask for one. So a caller that the node cannot reach lists all members as alive, until a row says otherwise. It
+// must have sent the same mark for T_fail, or it may be a new process in a crash loop.
+func (s *State) called(in Called) {
+	by := s.members[in.From]
 	if by == nil || !by.active() {
 		return
+	}
+	if t := &by.silence; by.silent() {
+		if in.Mark == 0 || t.mark != in.Mark {
+			t.mark, t.markedAt = in.Mark, s.now
+		}
+		if s.now.Sub(t.markedAt) < s.config.Fail {
+			return
+		}
 	}
 	for _, m := range s.unsettled {
 		lists := by.silent()
@@ -129,19 +119,8 @@ func (s *State) called(from gossip.Address) {
 			lists = by.opinions.vouches(m)
 		}
 		if m.silent() && (m == by || by.decides && lists) {
-			s.listed(&m.silence)
+			m.silence.presentAt = s.now
 		}
-	}
-}
-
-// listed notes that a silent member seems to be present. That counts once it has gone on for T_fail, because the first
-// signs may be those of a new process in a crash loop.
-func (s *State) listed(t *unansweredPeriod) {
-	if s.now.Sub(t.listed.ended) > 2*s.config.Fail {
-		t.listed.began, t.presentBefore = s.now, t.presentAt
-	}
-	if t.listed.ended = s.now; s.now.Sub(t.listed.began) >= s.config.Fail {
-		t.presentAt = s.now
 	}
 }
 

@@ -16,7 +16,9 @@ type member struct {
 	beatAt time.Time
 	// startedAt is when the node first heard of the member's current process.
 	startedAt time.Time
-	life      processState
+	// restartedAt is the same for its last two restarts, the earlier one first.
+	restartedAt [2]time.Time
+	life        processState
 	// outdated is set if the member has given signs of life since the last heartbeat of this generation. Its clock was
 	// set back, and the process that answers in its place will take a higher generation when it hears of this one.
 	outdated bool
@@ -31,8 +33,6 @@ type member struct {
 	acceptedAt time.Time
 	// silence describes the calls that have gone unanswered since aliveAt.
 	silence unansweredPeriod
-	// lastAbsence is the absence that the member's last return has ended. See [State.absentSince].
-	lastAbsence absence
 	// badLink is set if the member did not answer the node's last calls, although gossip shows that it was running.
 	badLink bool
 
@@ -215,7 +215,7 @@ func (s *State) readEntry(m *member, e gossip.DigestEntry, row gossip.Row, aged 
 			m.beatAt = time.Time{} // or the node would pass this entry on with the age of the running process
 		}
 		if m.life != nameOnly || m.status == Gone {
-			m.life = restarted
+			m.life, m.restartedAt = restarted, [2]time.Time{m.restartedAt[1], s.now}
 		}
 	}
 	m.generation, m.heartbeat, m.decides = e.Generation, e.Heartbeat, e.AppVersion == gossip.AppVersionDeciding
@@ -278,18 +278,7 @@ func (s *State) endSilence(m *member) {
 	if m.silence.accusing {
 		m.rowAt = time.Time{} // its row dates from before its silence, so it must not count as a vote
 	}
-	// The first signs of this return may have seemed to continue the last ones of an earlier life.
-	if t := &m.silence; s.now.Sub(t.presentAt) < s.config.Fail && s.now.Sub(t.listed.began) < 3*s.config.Fail {
-		t.presentAt = t.presentBefore
-	}
-	ended := m.failure.absence
-	if m.active() {
-		ended = s.absence(m)
-	}
-	if !ended.began.IsZero() {
-		ended.ended = s.now
-	}
-	m.silence, m.lastAbsence, m.badLink = unansweredPeriod{}, ended, true
+	m.silence, m.badLink = unansweredPeriod{}, true
 }
 
 // answered records that a member has answered a call. An answer alone does not undo a verdict, because only the

@@ -17,8 +17,6 @@ type failure struct {
 	at         time.Time // time of the verdict
 	// refused is set if the member's machine refused the calls, and so was running.
 	refused bool
-	// absence is the member's absence at the verdict, if the member no longer counted. Otherwise it is zero.
-	absence absence
 	// hold is how long that process must keep answering before it counts as alive again.
 	hold time.Duration
 	// soundSince is when the process began to answer again. It is zero while the process is silent.
@@ -43,9 +41,6 @@ func (s *State) noteFailure(m *member) {
 		hold = min(holdGrowth*last.hold, maxHoldFactor*hold)
 	}
 	m.failure = failure{generation: m.generation, at: s.now, hold: hold, refused: m.silence.cause == Refused}
-	if !s.counts(m) {
-		m.failure.absence = s.absence(m)
-	}
 	m.silence = unansweredPeriod{since: s.now, triedAt: s.now, accusing: true}
 }
 

@@ -44,10 +44,11 @@ type unansweredPeriod struct {
 	triedAt time.Time
 	// exhaustedAt is when a call last failed or waited for lack of a descriptor. triedAt is set no earlier.
 	exhaustedAt time.Time
-	// listed is the latest period in which the member kept calling the node, or callers kept listing it as alive. presentAt
-	// is the end of the latest one that has counted: see [State.listed]. presentBefore is its value when listed began.
-	listed                   period
-	presentAt, presentBefore time.Time
+	// presentAt is when the member last called the node, or a caller last listed it as alive.
+	presentAt time.Time
+	// mark is that of the member's last call. markedAt is when it first called with that one.
+	mark     uint32
+	markedAt time.Time
 	// agreedAt is when half of the members came to accuse the member. It is zero while fewer do.
 	agreedAt time.Time
 	// accusing is set once the silence is more than a single lost call. The node then accuses the member in its own

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"gossiprpc/gossipnode/agreement"
+	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/simtest"
 	"gossiprpc/harness/sim"
@@ -16,8 +17,14 @@ import (
 // libraryWithVerdicts returns a cluster of the library at rest. It calls failed for each verdict.
 func libraryWithVerdicts(t *testing.T, size int, seed uint64, failed func(judge, of string)) *sim.World {
 	t.Helper()
-	c := simtest.Config(t, "library")
-	c.Nodes, c.Judges, c.Seed = size, harness.NodesAlone, seed
+	return votersWithVerdicts(t, "library", size, seed, failed)
+}
+
+// votersWithVerdicts is the same for any protocol, at the library's intervals.
+func votersWithVerdicts(t *testing.T, name string, size int, seed uint64, failed func(judge, of string)) *sim.World {
+	t.Helper()
+	c := simtest.Config(t, name)
+	c.Nodes, c.Judges, c.Seed, c.Timing = size, harness.NodesAlone, seed, protocol.LANTiming()
 	w := simtest.World(t, c)
 	if !w.AwaitJoined(time.Minute) {
 		t.Fatal("the members have not joined")

@@ -339,7 +339,7 @@ func (n *Quiet) readSummary(from gossip.Address, s gossip.Summary) {
 	if listener := (gossip.DigestEntry{Address: s.Listener, Generation: s.Generation}); n.runs(listener) {
 		n.listener = listener
 	}
-	n.decide(agreement.Called{From: from})
+	n.decide(agreement.Called{From: from, Mark: s.Mark})
 	n.noteSummary(from, s.Mark)
 	if s.Mark == n.ownMark() {
 		// The fault may have lasted for a heartbeat longer than the probation knows, and held up this summary.

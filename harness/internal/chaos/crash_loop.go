@@ -20,8 +20,8 @@ type crashLoop struct {
 }
 
 // checkLoop is called before an action. If that continues a crash loop, the nodes that were dead at its beginning must
-// have their verdicts after the wait for a majority, and the usual time. The wait counts twice, because the first short life
-// that a judge notices restarts it until the next one.
+// have their verdicts after the wait for a majority, and the usual time. The wait counts twice, because a judge may
+// need that long to notice two restarts.
 func (t *groundTruth) checkLoop(a timeline.Action) {
 	l, now := &t.loop, t.world.Elapsed()
 	lasted := func(n string) bool { return now-l.started[n] >= t.parameters.Timing.Fail }
