@@ -26,7 +26,7 @@ import (
 // at once, counting the votes about all of them after each failed call would take all of the node's processor time.
 func (s *State) conclude(only *member) {
 	s.settle()
-	s.stuck = slices.ContainsFunc(s.unsettled, func(m *member) bool { return m.active() && s.expired(m) })
+	s.noteOverdue()
 	var silent []*member
 	for _, m := range s.unsettled {
 		switch {
@@ -143,12 +143,12 @@ func (m *member) counted() bool { return m.votes() && m.row != noRow && !m.silen
 
 // mayAgree reports whether enough members are able to vote for any verdict to be possible.
 func (s *State) mayAgree() bool {
-	return !s.stand().cutOff() && s.half(func(by *member) bool { return by == s.self || by.counted() })
+	return !s.stand().cutOff() && s.half(true, func(by *member) bool { return by == s.self || by.counted() })
 }
 
 // agreed reports whether at least half of the members have accused m after since.
 func (s *State) agreed(m *member, since time.Time) bool {
-	return s.half(func(by *member) bool { return s.accuses(by, m, since) })
+	return s.half(s.expired(m), func(by *member) bool { return s.accuses(by, m, since) })
 }
 
 // half reports whether chosen is true for at least half of the members. It counts in two ways, and either is enough:
@@ -160,7 +160,9 @@ func (s *State) agreed(m *member, since time.Time) bool {
 //
 // For example, a cluster of 10 has 4 active members and 6 failed ones, of which 3 are recovering. A verdict needs 2
 // votes from the 4 active members, or 5 votes (half of 10) from the 4 active and the 3 recovering ones.
-func (s *State) half(chosen func(*member) bool) bool {
+//
+// For an overdue verdict, a member that [State.yields] counts only if it is chosen.
+func (s *State) half(overdue bool, chosen func(*member) bool) bool {
 	// Each count is the number of chosen members minus the number of the others.
 	var active, failed int
 	for _, m := range s.sorted {
@@ -173,7 +175,7 @@ func (s *State) half(chosen func(*member) bool) bool {
 		}
 		if chosen(m) {
 			*count++
-		} else {
+		} else if !overdue || !s.yields(m) {
 			*count--
 		}
 	}

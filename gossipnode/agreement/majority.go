@@ -47,7 +47,7 @@ func (s *State) stand() standing {
 		if m.votes() && s.silentFor(m) < s.config.Fail {
 			t.hears++
 		}
-		if !s.counts(m) {
+		if !s.counts(m) || s.yields(m) {
 			expired++
 		}
 	}
@@ -68,7 +68,7 @@ func (s *State) counts(m *member) bool {
 	if m.life == nameOnly {
 		return !m.buried && !m.outvoted && s.now.Before(s.namesCountUntil)
 	}
-	return !s.expired(m) && (!s.stuck || !s.loops(m))
+	return !s.expired(m)
 }
 
 // expired reports whether a member has been absent for the whole wait.
@@ -76,12 +76,22 @@ func (s *State) expired(m *member) bool {
 	return m.silent() && s.now.Sub(m.silence.absentSince()) >= s.majorityWait()
 }
 
-// loops reports whether a member seems to be in a crash loop: it has restarted twice of late, or has given only anonymous
-// answers for the whole wait. Each of its lives ends its absence, and may be too short for a vote. So it would hold up
-// all verdicts for ever, and does not count while [State.stuck] is set.
-func (s *State) loops(m *member) bool {
-	return s.now.Sub(m.restartedAt[0]) < 2*s.majorityWait() ||
-		!s.config.Identified && m.answeredAt.Sub(m.beatAt) >= s.majorityWait()
+// noteOverdue sets [State.overdueSince].
+func (s *State) noteOverdue() {
+	s.overdueSince = time.Time{}
+	for _, m := range s.unsettled {
+		if since := m.silence.absentSince(); m.active() && s.expired(m) && (s.overdueSince.IsZero() || since.Before(s.overdueSince)) {
+			s.overdueSince = since
+		}
+	}
+}
+
+// yields reports whether a member must not hold up the verdicts on the expired ones, because it has restarted during their
+// absence. In a crash loop it would do so for ever: each life ends its own absence, and may be too short for a vote. An
+// anonymous answer that no heartbeat has followed may be that of a new process too.
+func (s *State) yields(m *member) bool {
+	return !s.overdueSince.IsZero() &&
+		(m.restartedAt.After(s.overdueSince) || !s.config.Identified && m.answeredAt.Sub(m.beatAt) > s.config.Fail)
 }
 
 func (s *State) majorityWait() time.Duration { return MajorityWait(s.config.Fail, s.config.Stall) }

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"gossiprpc/gossipnode/agreement"
 	"gossiprpc/harness/sim"
 	"gossiprpc/internal/needs"
 )
@@ -18,7 +19,9 @@ type crashLoop struct {
 	name                      string
 	survivors, dead, restarts []string
 	up, down                  time.Duration
-	end                       func(...string)
+	// together is the number of members that restart at once. They take turns with the others.
+	together int
+	end      func(...string)
 	// declared holds the verdicts, each as a judge and its subject.
 	declared map[[2]string]bool
 }
@@ -46,19 +49,32 @@ func drawCrashLoop(t *testing.T, r *rand.Rand) *crashLoop {
 	survivors := 1 + r.IntN((size-1)/2)
 	lost := survivors + 1 + r.IntN(size-survivors-1)
 	l.survivors, l.dead, l.restarts = all[:survivors], all[survivors:lost], all[lost:]
+	l.together = []int{1, len(l.restarts)}[r.IntN(2)]
 	how := r.IntN(2)
 	l.end = []func(...string){l.Kill, l.Unplug}[how]
-	l.name = fmt.Sprintf("%s, %v apart: %v are up for %v, and %s for %v", protocol, distance, l.restarts, l.up,
-		[]string{"killed", "unplugged"}[how], l.down)
+	l.name = fmt.Sprintf("%s, %v apart: %d of %v are up for %v, and %s for %v", protocol, distance, l.together, l.restarts,
+		l.up, []string{"killed", "unplugged"}[how], l.down)
 	return l
 }
 
-// turn ends the restarting members, and gives them their next life.
+// turn ends the restarting members, and gives the next ones another life.
 func (l *crashLoop) turn() {
 	l.end(l.restarts...)
 	l.Run(l.down)
-	l.Restart(l.restarts...)
+	l.Restart(l.restarts[:l.together]...)
+	l.restarts = slices.Concat(l.restarts[l.together:], l.restarts[:l.together])
 	l.Run(l.up)
+}
+
+// noticed reports whether the survivors list all restarting members as running.
+func (l *crashLoop) noticed() bool {
+	return !slices.ContainsFunc(l.survivors, func(judge string) bool {
+		v, _ := l.Node(judge).Verdicts()
+		running := slices.DeleteFunc(slices.Clone(v.Members), func(m agreement.Member) bool {
+			return m.Status != agreement.Running || !slices.Contains(l.restarts, m.Node.Name())
+		})
+		return len(running) < len(l.restarts)
+	})
 }
 
 // lacking lists the verdicts that the survivors have not given yet.
@@ -73,21 +89,17 @@ func (l *crashLoop) lacking() (all [][2]string) {
 	return all
 }
 
-// The verdicts are due after the wait for a majority, which is 60 s here, and the usual time. A survivor notices few of
-// the lives that are shorter than a round, so it may need a second wait to tell a loop from a single restart.
+// The verdicts are due after the wait for a majority, which is 60 s here, and the usual time.
 func TestNoRhythmOfACrashLoopHidesADeath(t *testing.T) {
 	needs.Seconds(t)
 	needs.NoRaceDetector(t)
 	for seed := range needs.BySize[uint64](60, 800) {
 		r := rand.New(rand.NewPCG(seed, 4))
 		l := drawCrashLoop(t, r)
-		how, limit := r.IntN(3), 90*time.Second
-		if l.up < l.Config().Timing.Gossip {
-			limit += time.Minute
-		}
+		how := r.IntN(3)
 		[]func(...string){l.Kill, l.Unplug, l.Pause}[how](l.dead...)
 		for began := l.Elapsed(); l.lacking() != nil; l.turn() {
-			if l.Elapsed()-began > limit {
+			if l.Elapsed()-began > 90*time.Second {
 				t.Errorf("seed %d, %s: after a %s, no verdicts %v", seed, l.name, []string{"kill", "unplug", "pause"}[how], l.lacking())
 				break
 			}
@@ -95,18 +107,25 @@ func TestNoRhythmOfACrashLoopHidesADeath(t *testing.T) {
 	}
 }
 
-// Whatever has happened to the large side, it was there until the partition.
+// Whatever has happened to the large side, it was there until the partition. In some runs, others of it are dead.
 func TestNoRhythmOfACrashLoopShortensTheWait(t *testing.T) {
 	needs.Seconds(t)
 	needs.NoRaceDetector(t)
-	for seed := range needs.BySize[uint64](20, 200) {
+	for seed := range needs.BySize[uint64](30, 300) {
 		r := rand.New(rand.NewPCG(seed, 5))
 		l := drawCrashLoop(t, r)
-		l.restarts = slices.Concat(l.restarts, l.dead)
+		if len(l.restarts) <= len(l.survivors) || r.IntN(4) == 0 {
+			l.restarts, l.dead = slices.Concat(l.restarts, l.dead), nil
+		}
+		l.together = len(l.restarts)
+		l.Kill(l.dead...)
 		for end := l.Elapsed() + time.Duration(r.Int64N(1e11)); l.Elapsed() < end; {
 			l.turn()
 		}
-		l.Run(4 * time.Second)
+		if l.Run(time.Second); !l.RunUntil(l.noticed, time.Minute) {
+			t.Fatalf("seed %d, %s: %v have not noticed the end of the loop", seed, l.name, l.survivors)
+		}
+		l.Run(time.Duration(r.Int64N(2e9)))
 		l.Partition(l.survivors)
 		clear(l.declared)
 		if l.Run(50 * time.Second); slices.ContainsFunc(l.survivors, func(judge string) bool {

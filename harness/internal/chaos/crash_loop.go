@@ -20,8 +20,8 @@ type crashLoop struct {
 }
 
 // checkLoop is called before an action. If that continues a crash loop, the nodes that were dead at its beginning must
-// have their verdicts after the wait for a majority, and the usual time. The wait counts twice, because a judge may
-// need that long to notice two restarts.
+// have their verdicts after the wait for a majority, and the usual time. The usual time counts
+// twice, because the judges must first notice the deaths.
 func (t *groundTruth) checkLoop(a timeline.Action) {
 	l, now := &t.loop, t.world.Elapsed()
 	lasted := func(n string) bool { return now-l.started[n] >= t.parameters.Timing.Fail }
@@ -30,7 +30,7 @@ func (t *groundTruth) checkLoop(a timeline.Action) {
 	if !restarts && !dies || !t.whole() || t.peersLossy() {
 		l.began = now
 	}
-	limit := 2 * (t.majorityWait() + t.parameters.AgreementBound(len(t.nodes)))
+	limit := t.majorityWait() + 2*t.parameters.AgreementBound(len(t.nodes))
 	if now-l.began < limit || !t.world.Config().Alone() || !t.agrees() || t.parameters.Quorum > 0 {
 		return
 	}

@@ -35,12 +35,19 @@ func (t *groundTruth) mayLackMajority() bool {
 	return t.agrees() && 2*t.count(t.runs) < members
 }
 
-// stillCounted returns the members that a judge may not have given up on yet.
-func (t *groundTruth) stillCounted(judge string, members []string) []string {
-	return slices.DeleteFunc(members, func(name string) bool {
+// stillCounted returns the members that a judge may not have given up on yet. If it may have given up on the node about,
+// it need not wait either for members out of its reach that have restarted meanwhile.
+func (t *groundTruth) stillCounted(judge, about string, members []string) []string {
+	now := t.world.Elapsed()
+	absent := func(name string) (began time.Duration, lately, waited bool) {
 		period, ok := t.outOfReach[pair(judge, name)]
-		now := t.world.Elapsed()
-		return ok && now-period.ended < t.excusing() && t.waited(min(now, period.ended)-period.began)
+		lately = ok && now-period.ended < t.excusing()
+		return period.began, lately, lately && t.waited(min(now, period.ended)-period.began)
+	}
+	since, _, overdue := absent(about)
+	return slices.DeleteFunc(members, func(name string) bool {
+		_, lately, waited := absent(name)
+		return waited || overdue && lately && t.loop.started[name] > since
 	})
 }
 

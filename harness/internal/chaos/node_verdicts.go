@@ -28,7 +28,7 @@ func (t *groundTruth) nodeVerdict(s sim.Step, d agreement.Event) {
 	t.checkDeparture(s, d)
 	t.checkSmallSide(s, d)
 	why := cmp.Or(t.excuseAmongNodes(s, about, counted(s, nil)), t.excuseAmongNodes(s, about, counted(s, d.Others)))
-	if why == "" && t.excuseAmongNodes(s, about, t.stillCounted(s.Name, counted(s, nil))) != "" {
+	if why == "" && t.excuseAmongNodes(s, about, t.stillCounted(s.Name, about, counted(s, nil))) != "" {
 		why = scenario.WaitedForMajority
 	}
 	if why == "" && t.hidesRestart(s.Name, d) {

@@ -317,8 +317,7 @@ func TestAnOverloadedVoterIsNotDeclaredFailed(t *testing.T) {
 	}
 }
 
-// Three of the five dead nodes keep restarting, and die again before they have voted. The first life looks like a restart
-// before a partition, so it may delay the verdicts until the next one.
+// Three of the five dead nodes keep restarting, and die again before they have voted.
 func TestACrashLoopHidesNoDeath(t *testing.T) {
 	needs.Seconds(t)
 	for _, death := range []string{"kill", "unplug"} {
