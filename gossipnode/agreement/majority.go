@@ -86,12 +86,12 @@ func (s *State) noteOverdue() {
 	}
 }
 
-// yields reports whether a member must not hold up the verdicts on the expired ones, because it has restarted during their
-// absence. In a crash loop it would do so for ever: each life ends its own absence, and may be too short for a vote. An
+// yields reports whether a member must not hold up the verdicts on the expired ones, because its process has started during
+// their absence. A crash loop would do so for ever: each life counts for a whole wait, and may be too short for a vote. An
 // anonymous answer that no heartbeat has followed may be that of a new process too.
 func (s *State) yields(m *member) bool {
 	return !s.overdueSince.IsZero() &&
-		(m.restartedAt.After(s.overdueSince) || !s.config.Identified && m.answeredAt.Sub(m.beatAt) > s.config.Fail)
+		(m.startedAt.After(s.overdueSince) || !s.config.Identified && m.answeredAt.Sub(m.beatAt) > s.config.Fail)
 }
 
 func (s *State) majorityWait() time.Duration { return MajorityWait(s.config.Fail, s.config.Stall) }
@@ -210,5 +210,8 @@ func (s *State) Lost(a gossip.Address) bool {
 }
 
 func (s *State) lost(m *member) bool {
-	return m.active() && s.CutOff() && s.silentFor(m) >= s.config.Stall+2*s.config.Fail
+	return m.active() && s.CutOff() && s.longSilent(m)
 }
+
+// longSilent reports whether a member has been silent for longer than any verdict by a majority takes.
+func (s *State) longSilent(m *member) bool { return s.silentFor(m) >= s.config.Stall+2*s.config.Fail }

@@ -16,9 +16,7 @@ type member struct {
 	beatAt time.Time
 	// startedAt is when the node first heard of the member's current process.
 	startedAt time.Time
-	// restartedAt is the same, but zero unless the node has known an earlier process.
-	restartedAt time.Time
-	life        processState
+	life      processState
 	// outdated is set if the member has given signs of life since the last heartbeat of this generation. Its clock was
 	// set back, and the process that answers in its place will take a higher generation when it hears of this one.
 	outdated bool
@@ -215,7 +213,7 @@ func (s *State) readEntry(m *member, e gossip.DigestEntry, row gossip.Row, aged 
 			m.beatAt = time.Time{} // or the node would pass this entry on with the age of the running process
 		}
 		if m.life != nameOnly || m.status == Gone {
-			m.life, m.restartedAt = restarted, s.now
+			m.life = restarted
 		}
 	}
 	m.generation, m.heartbeat, m.decides = e.Generation, e.Heartbeat, e.AppVersion == gossip.AppVersionDeciding

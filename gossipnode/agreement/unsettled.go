@@ -9,11 +9,10 @@ import (
 // cluster takes the same time at any size. Code that changes a member must call unsettle first.
 
 // isSettled reports whether nothing can become of a member until an input changes it: it runs or is only a name, it
-// answers, nobody accuses it, and it has neither accused anybody nor restarted of late. The node itself is never settled.
+// answers, nobody accuses it, it has accused nobody of late, and it does not yield. The node itself is never settled.
 func (s *State) isSettled(m *member) bool {
 	return (m.status == Running && m.life == proven || m.status == Unknown && m.life == nameOnly && !m.missed) &&
-		!m.silent() && !m.badLink && !m.accused() && !s.hasRecentSuspicion(m) && m != s.self &&
-		!m.restartedAt.After(s.now.Add(-s.config.Stall))
+		!m.silent() && !m.badLink && !m.accused() && !s.hasRecentSuspicion(m) && !s.yields(m) && m != s.self
 }
 
 // hasRecentSuspicion reports whether a member has written a row within [Config.Stall] that suspects anybody.

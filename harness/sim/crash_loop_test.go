@@ -107,6 +107,48 @@ func TestNoRhythmOfACrashLoopHidesADeath(t *testing.T) {
 	}
 }
 
+// Pods that are replaced get new names.
+func TestACrashLoopUnderNewNamesHidesNoDeath(t *testing.T) {
+	needs.Seconds(t)
+	needs.NoRaceDetector(t)
+	for seed := range needs.BySize[uint64](15, 150) {
+		l := drawCrashLoop(t, rand.New(rand.NewPCG(seed, 6)))
+		l.end(slices.Concat(l.dead, l.restarts)...)
+		for began := l.Elapsed(); l.lacking() != nil; {
+			if l.Elapsed()-began > 100*time.Second {
+				t.Errorf("seed %d, %s: no verdicts %v", seed, l.name, l.lacking())
+				break
+			}
+			l.Run(l.down + 5*time.Second)
+			newcomer := l.Join()
+			l.Run(l.up)
+			l.end(newcomer)
+		}
+	}
+}
+
+// A stall of a survivor stops its wait, and does not begin it anew.
+func TestStallsDuringACrashLoopHideNoDeath(t *testing.T) {
+	needs.Seconds(t)
+	needs.NoRaceDetector(t)
+	for seed := range needs.BySize[uint64](15, 150) {
+		l := drawCrashLoop(t, rand.New(rand.NewPCG(seed, 7)))
+		l.Kill(l.dead...)
+		for began, stalled := l.Elapsed(), l.Elapsed(); l.lacking() != nil; l.turn() {
+			if l.Elapsed()-began > 110*time.Second {
+				t.Errorf("seed %d, %s: no verdicts %v", seed, l.name, l.lacking())
+				break
+			}
+			if l.Elapsed()-stalled > 20*time.Second {
+				l.Pause(l.survivors[0])
+				l.Run(1500 * time.Millisecond)
+				l.Resume(l.survivors[0])
+				stalled = l.Elapsed()
+			}
+		}
+	}
+}
+
 // Whatever has happened to the large side, it was there until the partition. In some runs, others of it are dead.
 func TestNoRhythmOfACrashLoopShortensTheWait(t *testing.T) {
 	needs.Seconds(t)

@@ -36,7 +36,7 @@
 //   - failed: after a wait of more than T_fail, the votes must be recent.
 //   - reachesQuorum: a quorum must have given signs of life since the silence began.
 //   - called: a member is not absent while it calls, or while a caller lists it as alive.
-//   - yields: a member that has restarted during the whole wait for another one does not hold up that verdict.
+//   - yields: a process that has started during the whole wait for another member does not hold up that verdict.
 //   - recovered: a process that was declared failed must keep answering for a while before it returns.
 //
 // No limit on calls delays a verdict, unless the node is overloaded: see Voter.probeSilent and Quiet.continueWalk.

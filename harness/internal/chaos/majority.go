@@ -36,7 +36,7 @@ func (t *groundTruth) mayLackMajority() bool {
 }
 
 // stillCounted returns the members that a judge may not have given up on yet. If it may have given up on the node about,
-// it need not wait either for members out of its reach that have restarted meanwhile.
+// it need not wait either for members out of its reach that have started meanwhile.
 func (t *groundTruth) stillCounted(judge, about string, members []string) []string {
 	now := t.world.Elapsed()
 	absent := func(name string) (began time.Duration, lately, waited bool) {
