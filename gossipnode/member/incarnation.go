@@ -20,6 +20,8 @@ type incarnation struct {
 	retry      time.Time // no exchange begins earlier
 	// refused is set if its machine has refused the last call, so the process has probably crashed.
 	refused bool
+	// askedForMany is set if it has answered a question about more than fewValues processes.
+	askedForMany bool
 	// asking and telling are set while an exchange of that kind is under way. A question that hangs must not hold up
 	// this member's last value before it leaves.
 	asking, telling bool
@@ -42,9 +44,9 @@ const (
 	maxExchanges = 16
 )
 
-// fewValues is the number of open values up to which a member asks each owner at once. If more are open after its first
-// answers, many members have started together, and each would tell only its own. The member then waits for a second.
-// By that time the values can be confirmed, and spread like gossip.
+// fewValues is the number of open values up to which a member asks each owner at once. If more are open after two
+// answers about them, many members have started together, and each would tell only its own. The member then waits for a
+// second. By that time the values can be confirmed, and spread like gossip.
 const fewValues = 16
 
 // metaCall is one call about metadata, which asks or tells.
@@ -86,7 +88,7 @@ func (t *memberTable) dueExchanges() (due []metaCall, open bool) {
 		if !t.runs(e) {
 			continue
 		}
-		if e.certainty == tentative {
+		if e.certainty == tentative && e.askedForMany {
 			tentatives++
 		}
 		if running = append(running, name); e.certainty != confirmed {
@@ -164,6 +166,7 @@ func (t *memberTable) answered(x metaCall, by gossip.Address, values wire.MetaVa
 			continue
 		}
 		owner := w.Address == by
+		e.askedForMany = e.askedForMany || owner && len(x.wanted) > fewValues
 		// The owner's answer also replaces a higher version, which an earlier process of the same second has left.
 		if v.Version >= e.value.Version || owner && by == x.peer && e.value == x.held {
 			t.take(e, v)

@@ -125,6 +125,19 @@ func TestJoinListsAllMembers(t *testing.T) {
 	check(t, 2, farFrom(400*time.Millisecond, 2), func(w *world) { w.joinLists(2*fail, w.add) })
 }
 
+// A restarted member hears of its peers a few at a time. That must not look like a start of all members at once.
+func TestRejoiningALargeClusterIsQuick(t *testing.T) {
+	needs.Seconds(t)
+	check(t, 64, near, func(w *world) {
+		for i := 5; i < 25; i++ {
+			pass(5 * fail)
+			w.joinLists(fail/10, w.add)
+			w.crash(i)
+			w.joinLists(fail/10, func() int { w.start(i); return i })
+		}
+	})
+}
+
 // Join waits for no member that has crashed or is known to have failed. It waits Fail for one that is just silent.
 func TestJoinBesideDeadMembers(t *testing.T) {
 	check(t, 8, near, func(w *world) {
