@@ -226,7 +226,7 @@ func (q requirements) sureness(p prediction) string {
 	fmt.Fprintf(&b, "In a stress test with %.4g %% message loss, %s in %s.\n",
 		100*q.hardLoss(), seen, span(p.hard.watched))
 	if q.tight(p) && p.slowest() <= q.Within {
-		fmt.Fprintf(&b, "The slowest simulated detection is close to %s, so a few in a hundred may take longer.\n",
+		fmt.Fprintf(&b, "The simulations leave little reserve, so a few deaths in a hundred may take longer than %s.\n",
 			brief(q.Within))
 	}
 	if q.Pause == 0 {

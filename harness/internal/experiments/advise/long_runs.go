@@ -92,7 +92,7 @@ func (q requirements) long(c Candidate, budget time.Duration) (usual, hard, paus
 	calm := leastCalm * c.Timing.Gossip
 	usual = q.fill(q.series(c, q.Loss, max(4, 16/q.deaths()), calm), budget*3/5)
 	hard, paused = q.series(c, q.hardLoss(), usual.Runs, calm), q.series(c, q.Loss, 0, 0)
-	hard.Deaths = 1 // only its false failures count
+	hard.Deaths = 1
 	if q.Pause > 0 {
 		paused.Fault, paused.Runs = trial.Pauses(q.Pause, pausesPerRun), usual.Runs
 	}

@@ -103,7 +103,7 @@ func (q requirements) adjusted(p prediction) prediction {
 		return p
 	}
 	longest := float64(q.Within) / float64(p.slowest())
-	by := 0.8 * longest
+	by := min(0.8*longest, 0.95*float64(q.Within)/float64(q.rarest(p)))
 	if q.Bytes > 0 {
 		by = min(max(by, math.Sqrt(longest*p.bytes/q.Bytes)), 0.93*longest)
 	}
@@ -159,8 +159,20 @@ func (e predictionOverLimit) distance() float64 {
 	return math.Log(max(1, e.time)) + math.Log(max(1, e.alarms)) + math.Log(max(1, e.bytes)) + math.Log(e.pause)
 }
 
-// tight reports whether the simulated deaths leave less than 15 % of the time for rarer ones, which take longer.
-func (q requirements) tight(p prediction) bool { return float64(p.slowest()) > 0.85*float64(q.Within) }
+// rarest estimates the time to a verdict after an unlucky loss of messages. The few simulated deaths may include none,
+// but those of the stress test do.
+func (q requirements) rarest(p prediction) time.Duration {
+	if q.Loss == 0 || p.hard == nil || p.hard.missed > 0 || len(p.hard.found) == 0 {
+		return p.slowest()
+	}
+	return max(p.slowest(), p.hard.slowest())
+}
+
+// tight reports whether the simulated deaths leave too little time for rarer ones, which take longer: less than 15 %, or
+// less than the stress test has needed.
+func (q requirements) tight(p prediction) bool {
+	return float64(p.slowest()) > 0.85*float64(q.Within) || q.rarest(p) > q.Within
+}
 
 // compare sorts the better prediction first: the one closer to the wishes, else the one with fewer false
 // alarms, now or with more loss, else the one that is not tight, else the one with fewer bytes.
