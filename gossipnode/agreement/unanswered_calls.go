@@ -44,7 +44,8 @@ type unansweredPeriod struct {
 	triedAt time.Time
 	// exhaustedAt is when a call last failed or waited for lack of a descriptor. triedAt is set no earlier.
 	exhaustedAt time.Time
-	// presentAt is when the member last called the node, or a caller last listed it as alive.
+	// presentAt is when the member last called the node, or a caller last listed it as alive. It is before since if the absence
+	// has outlasted a stall of the node: see [State.noteStall].
 	presentAt time.Time
 	// mark is that of the member's last call. markedAt is when it first called with that one.
 	mark     uint32
@@ -58,9 +59,9 @@ type unansweredPeriod struct {
 }
 
 // absentSince returns when the member fell silent, or was last present.
-func (t *unansweredPeriod) absentSince() time.Time { return latest(t.since, t.presentAt) }
+func (t *unansweredPeriod) absentSince() time.Time { return cmp.Or(t.presentAt, t.since) }
 
-// untried reports whether the member is silent only because the node's machine could not make its calls.
+// untried reports whether the member is silent only because the node could not make its calls.
 func (t *unansweredPeriod) untried() bool { return !t.since.IsZero() && t.triedAt.IsZero() }
 
 func (m *member) silent() bool { return !m.silence.since.IsZero() }

@@ -127,23 +127,30 @@ func TestACrashLoopUnderNewNamesHidesNoDeath(t *testing.T) {
 	}
 }
 
-// A stall of a survivor stops its wait, and does not begin it anew.
+// A stall of a survivor stops its wait, and does not begin it anew. The stalls come at the end of a life or just after it, when
+// the survivor may have a majority.
 func TestStallsDuringACrashLoopHideNoDeath(t *testing.T) {
 	needs.Seconds(t)
 	needs.NoRaceDetector(t)
-	for seed := range needs.BySize[uint64](15, 150) {
-		l := drawCrashLoop(t, rand.New(rand.NewPCG(seed, 7)))
+	const stall = 1500 * time.Millisecond
+	for seed := range needs.BySize[uint64](40, 400) {
+		r := rand.New(rand.NewPCG(seed, 7))
+		l := drawCrashLoop(t, r)
+		apart, afterTheEnd := time.Duration(4+r.IntN(17))*time.Second, r.IntN(2) == 0
 		l.Kill(l.dead...)
-		for began, stalled := l.Elapsed(), l.Elapsed(); l.lacking() != nil; l.turn() {
-			if l.Elapsed()-began > 110*time.Second {
-				t.Errorf("seed %d, %s: no verdicts %v", seed, l.name, l.lacking())
+		for due, stalled := l.Elapsed()+110*time.Second, l.Elapsed(); l.lacking() != nil; l.turn() {
+			if l.Elapsed() > due {
+				t.Errorf("seed %d, %s, stalls %v apart: no verdicts %v", seed, l.name, apart, l.lacking())
 				break
 			}
-			if l.Elapsed()-stalled > 20*time.Second {
+			if l.Elapsed()-stalled > apart {
+				if afterTheEnd {
+					l.end(l.restarts...)
+				}
 				l.Pause(l.survivors[0])
-				l.Run(1500 * time.Millisecond)
+				l.Run(stall)
 				l.Resume(l.survivors[0])
-				stalled = l.Elapsed()
+				due, stalled = due+stall, l.Elapsed()
 			}
 		}
 	}
