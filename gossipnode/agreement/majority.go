@@ -72,14 +72,8 @@ func (s *State) counts(m *member) bool {
 }
 
 // expired reports whether a member has been absent for the whole wait.
-func (s *State) expired(m *member) bool { return s.absentFor(m) >= s.majorityWait() }
-
-// absentFor returns how long a silent member has been absent, or 0 if it is not silent.
-func (s *State) absentFor(m *member) time.Duration {
-	if !m.silent() {
-		return 0
-	}
-	return s.now.Sub(m.silence.absentSince())
+func (s *State) expired(m *member) bool {
+	return m.silent() && s.now.Sub(m.silence.absentSince()) >= s.majorityWait()
 }
 
 // noteOverdue sets [State.overdueSince].
@@ -216,8 +210,5 @@ func (s *State) Lost(a gossip.Address) bool {
 }
 
 func (s *State) lost(m *member) bool {
-	return m.active() && s.CutOff() && s.silentFor(m) >= s.longestVerdict()
+	return m.active() && s.CutOff() && s.silentFor(m) >= s.config.Stall+2*s.config.Fail
 }
-
-// longestVerdict returns a time that no verdict by a majority exceeds.
-func (s *State) longestVerdict() time.Duration { return s.config.Stall + 2*s.config.Fail }

@@ -83,6 +83,39 @@ func TestOutage(t *testing.T) {
 	}
 }
 
+// TestOwnStall stalls node a for 6 s while c hangs. Without that, the verdict would come in second 30. T_fail is 10 s.
+func TestOwnStall(t *testing.T) {
+	for name, c := range map[string]struct{ last, calls, want int32 }{ // the last step before the stall, and the first call after it
+		"a short silence begins anew":      {9, 15, 45},
+		"a long silence goes on":           {10, 16, 36},
+		"the wait would end in the stall":  {29, 35, 36},
+		"no call has failed since a stall": {29, 39, 39},
+	} {
+		s := agreement.New(agreement.Config{Self: "a:1", Heartbeat: time.Second, Fail: fail, Stall: 3 * fail})
+		began := time.Unix(1000, 0)
+		s.Step(began, agreement.Beat{Generation: 1, Heartbeat: 1})
+		s.Step(began, agreement.Heard{From: "c:1", Digest: entryOf("c:1", 1)})
+		s.Step(began, voteAgainstC(1))
+		second := int32(0)
+		for ; second < 100; second++ {
+			if second == c.last+1 {
+				second = c.last + 6
+			}
+			now := began.Add(time.Duration(second) * time.Second)
+			if second <= c.last || second >= c.calls {
+				s.Step(now, agreement.Unanswered{Node: "c:1", Called: now})
+			}
+			s.Step(now, voteAgainstC(2+second))
+			if status, _ := s.Status("c:1"); status == agreement.Dead {
+				break
+			}
+		}
+		if second != c.want {
+			t.Errorf("%s: verdict in second %d, want %d", name, second, c.want)
+		}
+	}
+}
+
 // TestAgeAfterAPause pauses node a for a minute. The gossip that a reads next may have waited for all that time.
 func TestAgeAfterAPause(t *testing.T) {
 	s := agreement.New(agreement.Config{Self: "a:1", Heartbeat: time.Second, Fail: fail})

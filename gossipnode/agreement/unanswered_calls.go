@@ -44,8 +44,7 @@ type unansweredPeriod struct {
 	triedAt time.Time
 	// exhaustedAt is when a call last failed or waited for lack of a descriptor. triedAt is set no earlier.
 	exhaustedAt time.Time
-	// presentAt is when the member last called the node, or a caller last listed it as alive. It is before since if the absence
-	// has outlasted a stall of the node: see [State.noteStall].
+	// presentAt is when the member last called the node, or a caller last listed it as alive.
 	presentAt time.Time
 	// mark is that of the member's last call. markedAt is when it first called with that one.
 	mark     uint32
@@ -59,9 +58,20 @@ type unansweredPeriod struct {
 }
 
 // absentSince returns when the member fell silent, or was last present.
-func (t *unansweredPeriod) absentSince() time.Time { return cmp.Or(t.presentAt, t.since) }
+func (t *unansweredPeriod) absentSince() time.Time { return latest(t.since, t.presentAt) }
 
-// untried reports whether the member is silent only because the node could not make its calls.
+// skip takes a stall of the node out of the waits. The member may have come back meanwhile, so a verdict needs another
+// failed call.
+func (t *unansweredPeriod) skip(stall time.Duration) {
+	t.presentAt, t.lastCall = t.absentSince().Add(stall), time.Time{}
+	for _, at := range []*time.Time{&t.triedAt, &t.agreedAt} {
+		if !at.IsZero() {
+			*at = at.Add(stall)
+		}
+	}
+}
+
+// untried reports whether the member is silent only because the node's machine could not make its calls.
 func (t *unansweredPeriod) untried() bool { return !t.since.IsZero() && t.triedAt.IsZero() }
 
 func (m *member) silent() bool { return !m.silence.since.IsZero() }

@@ -132,7 +132,6 @@ func TestACrashLoopUnderNewNamesHidesNoDeath(t *testing.T) {
 func TestStallsDuringACrashLoopHideNoDeath(t *testing.T) {
 	needs.Seconds(t)
 	needs.NoRaceDetector(t)
-	const stall = 1500 * time.Millisecond
 	for seed := range needs.BySize[uint64](40, 400) {
 		r := rand.New(rand.NewPCG(seed, 7))
 		l := drawCrashLoop(t, r)
@@ -147,10 +146,8 @@ func TestStallsDuringACrashLoopHideNoDeath(t *testing.T) {
 				if afterTheEnd {
 					l.end(l.restarts...)
 				}
-				l.Pause(l.survivors[0])
-				l.Run(stall)
-				l.Resume(l.survivors[0])
-				due, stalled = due+stall, l.Elapsed()
+				stall(l.World, shortStall, l.survivors[0])
+				due, stalled = due+shortStall, l.Elapsed()
 			}
 		}
 	}

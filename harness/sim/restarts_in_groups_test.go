@@ -25,6 +25,12 @@ func votersWithVerdicts(t *testing.T, name string, size int, seed uint64, failed
 	t.Helper()
 	c := simtest.Config(t, name)
 	c.Nodes, c.Judges, c.Seed, c.Timing = size, harness.NodesAlone, seed, protocol.LANTiming()
+	return atRest(t, c, failed)
+}
+
+// atRest returns a cluster whose members have joined and calmed down. It calls failed for each verdict.
+func atRest(t *testing.T, c sim.Config, failed func(judge, of string)) *sim.World {
+	t.Helper()
 	w := simtest.World(t, c)
 	if !w.AwaitJoined(time.Minute) {
 		t.Fatal("the members have not joined")
