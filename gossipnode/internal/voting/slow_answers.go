@@ -88,6 +88,13 @@ func (n *Voter) lateAfter(peer gossip.Address) time.Duration {
 // a heartbeat slower than usual for Stall, because each burst of calls would prolong it.
 func (n *Voter) overloaded() bool { return n.clock < n.overloadedUntil }
 
+// prolongOverload keeps an overload from ending while the lag is high. Very busy peers answer less often than once in Stall.
+func (n *Voter) prolongOverload() {
+	if n.overloaded() && n.lag() > n.timing.Heartbeat {
+		n.overloadedUntil = max(n.overloadedUntil, n.clock+n.timing.Fail)
+	}
+}
+
 // behind reports whether the node has a backlog, or is building one up because answers take longer than a round.
 func (n *Voter) behind() bool { return n.backlogged() || n.lag() > n.timing.Gossip && n.congested() }
 
