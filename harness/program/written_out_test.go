@@ -303,6 +303,8 @@ func TestVaryWins(t *testing.T) {
 		{"cluster 4 brr detector=phi:4", "--protocol brr+phi:2", "cluster 4 brr+phi"},
 		{"cluster 4 rr fail=$T", "--vary t=7s --vary profile=original", "cluster 4 rr fail=7s"},
 		{"cluster 4 $P", "--vary p=rr:speed=2 --vary speed=2", "cluster 4 rr:speed=4"},
+		{"cluster 4 rr", "--vary detector=phi:1 --vary phi-threshold=4", "cluster 4 rr+phi:4"},
+		{"cluster 4 rr", "--vary phi-threshold=4 --vary detector=phi:1", "cluster 4 rr+phi:1"},
 		{"cluster 4 brr+agree+phi", "--agree off", "cluster 4 brr+phi"},
 		{"[sim] env T=3 # default\nenv T=${T}s\ncluster 4 rr fail=$T", "--vary t=8", "cluster 4 rr fail=8s"},
 	} {

@@ -50,14 +50,14 @@ func newRow(axes []axis, values []string, given settings.Values) *row {
 			continue
 		}
 		r.Values[a.name], r.Axes[a.name] = values[i], a.name
+		if rule, threshold, both := strings.Cut(r.Values["detector"], ":"); both { // a later axis may replace the threshold
+			r.Values["detector"], r.Values["phi-threshold"] = rule, threshold
+		}
 		for _, setting := range slices.Concat(intervals, rules) {
 			if slices.ContainsFunc(a.values, func(value string) bool { return a.implies(value, setting) }) {
 				r.Axes[setting] = cmp.Or(r.Axes[setting], a.name)
 			}
 		}
-	}
-	if rule, threshold, both := strings.Cut(r.Values["detector"], ":"); both {
-		r.Values["detector"], r.Values["phi-threshold"] = rule, threshold
 	}
 	return r
 }
