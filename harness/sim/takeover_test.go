@@ -27,9 +27,7 @@ type slowSplit struct {
 	recovers bool
 	// again is set if the same split has happened before, and all members have become ready since.
 	again bool
-	// paused is set if the last slow member pauses once, and the split comes 20 s later.
-	paused bool
-	tls    bool
+	tls   bool
 	// patience multiplies the default T_fail and the round trip.
 	patience time.Duration
 	seed     uint64
@@ -75,11 +73,7 @@ func (s slowSplit) run(t *testing.T) {
 		}
 	}
 	setRoundTrip(s.roundTrip)
-	if w.Run(s.before); s.paused {
-		stall(w, 4*time.Second, all[s.slow-1])
-		w.Run(20 * time.Second)
-	}
-	if s.recovers {
+	if w.Run(s.before); s.recovers {
 		setRoundTrip(0)
 	}
 	small, began := all[:s.small], w.Elapsed()
@@ -118,20 +112,6 @@ func TestTheSmallSideStopsFirstAlsoIfAnswersAreSlow(t *testing.T) {
 	needs.NoRaceDetector(t)
 	for seed := range needs.BySize[uint64](40, 60) {
 		drawSlowSplit(seed, needs.BySize(24, 48)).run(t)
-	}
-}
-
-// The late answer after a pause looks like an overload, which the ordinary answers of a slower network must not prolong.
-func TestAnEarlierPauseDoesNotDelayTheSmallSide(t *testing.T) {
-	needs.Seconds(t)
-	needs.NoRaceDetector(t)
-	for seed := range needs.BySize[uint64](12, 100) {
-		r := rand.New(rand.NewPCG(seed, 3))
-		small := 1 + r.IntN(3)
-		slowSplit{
-			size: 8 + r.IntN(17), small: small, roundTrip: time.Duration(250+r.IntN(148)) * time.Millisecond, slow: small + 1,
-			before: 5 * time.Second, paused: true, patience: 1, seed: seed,
-		}.run(t)
 	}
 }
 

@@ -205,7 +205,6 @@ func (n *Quiet) Due() time.Duration {
 
 func (n *Quiet) afterBeat() {
 	n.noteBeat()
-	n.prolongOverload()
 	n.noteUncalled(n.watched > 0)
 	n.reviewProbation()
 	n.tellHeldBack()

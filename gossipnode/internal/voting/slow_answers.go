@@ -17,10 +17,6 @@ import (
 // T_fail/5, and a call on a new connection with TLS needs three or a little more.
 func (n *Voter) slowestAnswer() time.Duration { return n.timing.Fail * 3 / 4 }
 
-// slowRoundTrip returns a little more than the longest round trip that the guarantee allows. Quicker answers prolong no overload,
-// because the network may just have become slower.
-func (n *Voter) slowRoundTrip() time.Duration { return n.timing.Fail / 4 }
-
 // lag returns the estimate. The small side of a quorum must notice a partition in time, also on a network that has become
 // slower. So with a quorum, and without an overload, the lag adds at most [catalog.AnswerWait] to an answerWindow.
 func (n *Voter) lag() time.Duration {
@@ -48,7 +44,7 @@ func (n *Voter) noteAnswerTime(c call) {
 	}
 	trips, known := n.roundTrips[c.To]
 	took := n.clock - c.At
-	slower := known && took > max(n.answerTime(c.To)+n.timing.Heartbeat, n.slowRoundTrip())
+	slower := known && took > n.answerTime(c.To)+n.timing.Heartbeat
 	if !c.unreached && !c.isSearch && (took > n.slowestAnswer() || slower && n.overloaded()) {
 		n.overloadedUntil = n.clock + n.stall
 	}
@@ -89,15 +85,8 @@ func (n *Voter) lateAfter(peer gossip.Address) time.Duration {
 
 // overloaded reports whether an answer has taken longer than slowestAnswer. Silent members are
 // then likely to be busy too, so the node makes only a few calls at a time. The overload lasts until no answer has been
-// unusually slow for Stall, because each burst of calls would prolong it.
+// a heartbeat slower than usual for Stall, because each burst of calls would prolong it.
 func (n *Voter) overloaded() bool { return n.clock < n.overloadedUntil }
-
-// prolongOverload keeps an overload from ending while the lag is high, because the answers of very busy peers are far apart.
-func (n *Voter) prolongOverload() {
-	if n.overloaded() && n.lag() > n.slowRoundTrip() {
-		n.overloadedUntil = max(n.overloadedUntil, n.clock+n.timing.Fail)
-	}
-}
 
 // behind reports whether the node has a backlog, or is building one up because answers take longer than a round.
 func (n *Voter) behind() bool { return n.backlogged() || n.lag() > n.timing.Gossip && n.congested() }
