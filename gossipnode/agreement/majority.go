@@ -210,5 +210,8 @@ func (s *State) Lost(a gossip.Address) bool {
 }
 
 func (s *State) lost(m *member) bool {
-	return m.active() && s.CutOff() && s.silentFor(m) >= s.config.Stall+2*s.config.Fail
+	return m.active() && s.CutOff() && s.longSilent(m)
 }
+
+// longSilent reports whether a member has been silent for longer than any verdict by a majority takes.
+func (s *State) longSilent(m *member) bool { return s.silentFor(m) >= s.config.Stall+2*s.config.Fail }
