@@ -93,15 +93,16 @@ func (s *State) seconded(m *member) bool {
 	return !m.silence.agreedAt.IsZero() || len(s.accusers(m, m.silence.since)) > 1
 }
 
-// failed reports whether a silent member is to be declared failed. Three conditions must hold:
+// failed reports whether a silent member is to be declared failed. Four conditions must hold:
 //
 //   - At least half of the members accuse it, and the wait is over.
 //   - A call that began after this agreement has failed too. A partition may have healed just as the votes arrived.
 //   - If the wait was longer than T_fail, the votes are recent. The node itself may have been cut off during the
 //     wait.
+//   - If the node has stalled meanwhile, the votes are from after that.
 func (s *State) failed(m *member, open bool) bool {
 	t := &m.silence
-	if !open || !s.witnessed(m) || !s.agreed(m, t.since) || !s.reachesQuorum(m) {
+	if !open || !s.witnessed(m) || !s.agreed(m, t.since) || !s.reachesQuorum(t.since) {
 		t.agreedAt = time.Time{}
 		return false
 	}
@@ -110,7 +111,8 @@ func (s *State) failed(m *member, open bool) bool {
 	}
 	end := s.waitEnds(m)
 	return !s.now.Before(end) && !t.lastCall.Before(t.agreedAt) &&
-		(s.wait(m) == s.config.Fail || s.agreed(m, end.Add(-s.config.Fail/2)))
+		(s.wait(m) == s.config.Fail || s.agreed(m, end.Add(-s.config.Fail/2))) &&
+		(!s.stallEndedAt.After(t.since) || s.agreed(m, s.stallEndedAt) && s.reachesQuorum(s.stallEndedAt))
 }
 
 // accusers returns the node itself and the members that have accused m after since, sorted.

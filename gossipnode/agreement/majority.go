@@ -134,15 +134,15 @@ func (s *State) called(in Called) {
 	}
 }
 
-// reachesQuorum reports whether [Config.Quorum] voters have given a sign of life since m fell silent. A partition
+// reachesQuorum reports whether [Config.Quorum] voters have given a sign of life after since. A partition
 // makes members fall silent one by one, so the node may not have noticed yet that it is below its quorum.
-func (s *State) reachesQuorum(m *member) bool {
+func (s *State) reachesQuorum(since time.Time) bool {
 	missing := s.config.Quorum - 1
 	for _, by := range s.sorted {
 		if missing <= 0 {
 			break
 		}
-		if by != s.self && by.votes() && !by.silent() && by.aliveAt.After(m.silence.since) {
+		if by != s.self && by.votes() && !by.silent() && by.aliveAt.After(since) {
 			missing--
 		}
 	}

@@ -116,6 +116,28 @@ func TestOwnStall(t *testing.T) {
 	}
 }
 
+// TestVotesFromBeforeAStall stalls node a just before its verdict about c. The next vote of b comes late.
+func TestVotesFromBeforeAStall(t *testing.T) {
+	s := agreement.New(agreement.Config{Self: "a:1", Heartbeat: time.Second, Fail: fail})
+	at := func(second int32) time.Time { return time.Unix(1000+int64(second), 0) }
+	s.Step(at(0), agreement.Beat{Generation: 1, Heartbeat: 1})
+	s.Step(at(0), agreement.Heard{From: "c:1", Digest: entryOf("c:1", 1)})
+	s.Step(at(0), voteAgainstC(1))
+	for second := int32(1); second <= 10; second++ {
+		s.Step(at(second), agreement.Unanswered{Node: "c:1", Called: at(second)})
+	}
+	s.Step(at(11), voteAgainstC(2))
+	s.Step(at(60), agreement.Tick{})
+	s.Step(at(61), agreement.Unanswered{Node: "c:1", Called: at(61)})
+	if status, _ := s.Status("c:1"); status == agreement.Dead {
+		t.Error("a has given a verdict on votes from before its stall")
+	}
+	s.Step(at(62), voteAgainstC(3))
+	if status, _ := s.Status("c:1"); status != agreement.Dead {
+		t.Errorf("after a new vote c is %v, want a verdict", status)
+	}
+}
+
 // TestAgeAfterAPause pauses node a for a minute. The gossip that a reads next may have waited for all that time.
 func TestAgeAfterAPause(t *testing.T) {
 	s := agreement.New(agreement.Config{Self: "a:1", Heartbeat: time.Second, Fail: fail})

@@ -69,7 +69,8 @@ func TestRegularStallsHideNoDeath(t *testing.T) {
 	}
 }
 
-// The member comes back during a stall of the judge, which may have stalled before. The last stall begins at any point of the wait.
+// The member comes back during a stall of the judge, which may have stalled before, and may wake up without a network. The last
+// stall begins at any point of the wait.
 func TestAWakingNodeGivesNoVerdictOnOldEvidence(t *testing.T) {
 	needs.Seconds(t)
 	needs.NoRaceDetector(t)
@@ -83,7 +84,9 @@ func TestAWakingNodeGivesNoVerdictOnOldEvidence(t *testing.T) {
 		}
 		w.Run(time.Duration(r.Int64N(7e9)))
 		w.Pause(judge)
-		back(lost)
+		if back(lost); r.IntN(2) == 0 {
+			w.Partition([]string{judge})
+		}
 		w.Run(shortStall + time.Duration(r.Int64N(4e9)))
 		clear(verdicts)
 		w.Resume(judge)
