@@ -85,7 +85,8 @@ func TestOutage(t *testing.T) {
 
 // TestOwnStall stalls node a for 6 s while c hangs. Without that, the verdict would come in second 30. T_fail is 10 s.
 func TestOwnStall(t *testing.T) {
-	for name, c := range map[string]struct{ last, calls, want int32 }{ // the last step before the stall, and the first call after it
+	// last is the last step before the stall, and calls the first call after it.
+	for name, c := range map[string]struct{ last, calls, want int32 }{
 		"a short silence begins anew":      {9, 15, 45},
 		"a long silence goes on":           {10, 16, 36},
 		"the wait would end in the stall":  {29, 35, 36},

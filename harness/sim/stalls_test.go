@@ -24,7 +24,9 @@ func stall(w *sim.World, d time.Duration, nodes ...string) {
 }
 
 // drawLoss draws a cluster, with or without a quorum, and lets one member crash, hang or lose its power. back repairs that.
-func drawLoss(t *testing.T, r *rand.Rand, failed func(judge, of string)) (w *sim.World, lost string, survivors []string, back func(...string)) {
+func drawLoss(t *testing.T, r *rand.Rand, failed func(judge, of string)) (
+	w *sim.World, lost string, survivors []string, back func(...string),
+) {
 	t.Helper()
 	c := simtest.Config(t, []string{"library", "library", "brr"}[r.IntN(3)])
 	c.Nodes, c.Judges, c.Seed, c.Timing = 3+r.IntN(8), harness.NodesAlone, r.Uint64(), protocol.LANTiming()
@@ -37,8 +39,8 @@ func drawLoss(t *testing.T, r *rand.Rand, failed func(judge, of string)) (w *sim
 	return w, all[0], all[1:], []func(...string){w.Restart, w.Restart, w.Resume}[how]
 }
 
-// Any number of survivors stall, together or in turns, and run for longer than T_fail in between. If their turns leave no majority,
-// each turn ends the agreement, which must then last for Stall - T_fail.
+// Any number of survivors stall, together or in turns, and run for longer than T_fail in between. If their turns leave no
+// majority, each turn ends the agreement, which must then last for Stall - T_fail.
 func TestRegularStallsHideNoDeath(t *testing.T) {
 	needs.Seconds(t)
 	needs.NoRaceDetector(t)
