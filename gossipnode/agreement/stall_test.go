@@ -22,11 +22,7 @@ func TestStall(t *testing.T) {
 		"b suspects c only later":      {[2]int32{never, never}, [2]int32{18, never}, 38},
 		"a is cut off during the wait": {[2]int32{never, never}, [2]int32{0, 24}, never},
 	} {
-		s := agreement.New(agreement.Config{Self: "a:1", Heartbeat: time.Second, Fail: fail, Stall: 3 * fail})
-		began := time.Unix(1000, 0)
-		s.Step(began, agreement.Beat{Generation: 1, Heartbeat: 1})
-		s.Step(began, agreement.Heard{From: "c:1", Digest: entryOf("c:1", 1)})
-		s.Step(began, voteAgainstC(1))
+		s, began := amongBAndC(agreement.Config{Self: "a:1", Heartbeat: time.Second, Fail: fail, Stall: 3 * fail})
 		second := int32(0)
 		for ; second < never; second++ {
 			now := began.Add(time.Duration(second) * time.Second)
@@ -56,13 +52,9 @@ func TestOutage(t *testing.T) {
 		"one knock is accepted": {7, 0, 30},
 		"b votes much later":    {-1, 50, 55},
 	} {
-		s := agreement.New(agreement.Config{
+		s, began := amongBAndC(agreement.Config{
 			Self: "a:1", Heartbeat: time.Second, Fail: fail, Outage: 15 * time.Second, Stall: 3 * fail,
 		})
-		began := time.Unix(1000, 0)
-		s.Step(began, agreement.Beat{Generation: 1, Heartbeat: 1})
-		s.Step(began, agreement.Heard{From: "c:1", Digest: entryOf("c:1", 1)})
-		s.Step(began, voteAgainstC(1))
 		second := int32(0)
 		for ; second < 100; second++ {
 			now := began.Add(time.Duration(second) * time.Second)
@@ -92,11 +84,7 @@ func TestOwnStall(t *testing.T) {
 		"the wait would end in the stall":  {29, 35, 36},
 		"no call has failed since a stall": {29, 39, 39},
 	} {
-		s := agreement.New(agreement.Config{Self: "a:1", Heartbeat: time.Second, Fail: fail, Stall: 3 * fail})
-		began := time.Unix(1000, 0)
-		s.Step(began, agreement.Beat{Generation: 1, Heartbeat: 1})
-		s.Step(began, agreement.Heard{From: "c:1", Digest: entryOf("c:1", 1)})
-		s.Step(began, voteAgainstC(1))
+		s, began := amongBAndC(agreement.Config{Self: "a:1", Heartbeat: time.Second, Fail: fail, Stall: 3 * fail})
 		second := int32(0)
 		for ; second < 100; second++ {
 			if second == c.last+1 {
@@ -119,11 +107,8 @@ func TestOwnStall(t *testing.T) {
 
 // TestVotesFromBeforeAStall stalls node a just before its verdict about c. The next vote of b comes late.
 func TestVotesFromBeforeAStall(t *testing.T) {
-	s := agreement.New(agreement.Config{Self: "a:1", Heartbeat: time.Second, Fail: fail})
-	at := func(second int32) time.Time { return time.Unix(1000+int64(second), 0) }
-	s.Step(at(0), agreement.Beat{Generation: 1, Heartbeat: 1})
-	s.Step(at(0), agreement.Heard{From: "c:1", Digest: entryOf("c:1", 1)})
-	s.Step(at(0), voteAgainstC(1))
+	s, began := amongBAndC(agreement.Config{Self: "a:1", Heartbeat: time.Second, Fail: fail})
+	at := func(second int32) time.Time { return began.Add(time.Duration(second) * time.Second) }
 	for second := int32(1); second <= 10; second++ {
 		s.Step(at(second), agreement.Unanswered{Node: "c:1", Called: at(second)})
 	}
@@ -155,6 +140,15 @@ func TestAgeAfterAPause(t *testing.T) {
 			t.Errorf("news that is read after %v is passed on with the age %v, want %v", c.readAt, age, c.wantAge)
 		}
 	}
+}
+
+// amongBAndC returns a node that has just heard of b and c, and the time of that. b suspects c.
+func amongBAndC(c agreement.Config) (*agreement.State, time.Time) {
+	s, began := agreement.New(c), time.Unix(1000, 0)
+	s.Step(began, agreement.Beat{Generation: 1, Heartbeat: 1})
+	s.Step(began, agreement.Heard{From: "c:1", Digest: entryOf("c:1", 1)})
+	s.Step(began, voteAgainstC(1))
+	return s, began
 }
 
 func entryOf(a gossip.Address, heartbeat int32) gossip.Digest {
