@@ -178,6 +178,16 @@ func (s *State) Unconnected(a gossip.Address) bool {
 	return m != nil && m.silence.cause == Unreachable && !m.accepts()
 }
 
+// CountUnconnected returns how many members that have neither failed nor left are [State.Unconnected].
+func (s *State) CountUnconnected() (count int) {
+	for _, m := range s.unsettled {
+		if m.active() && s.Unconnected(m.address) {
+			count++
+		}
+	}
+	return count
+}
+
 // Woke returns when the node's own process last resumed after a stall.
 func (s *State) Woke() time.Time { return s.stallEndedAt }
 

@@ -60,6 +60,9 @@ func (n Core) Stop() {
 // Beat raises the node's heartbeat out of turn.
 func (n Core) Beat() { n.beat() }
 
+// BeatDelay returns how much later than due the node's last regular heartbeat was.
+func (n Core) BeatDelay() time.Duration { return n.beatDelay }
+
 // Emit adds an effect to the step.
 func (n Core) Emit(e Effect) { n.emit(e) }
 

@@ -30,7 +30,9 @@ type slowSplit struct {
 	tls   bool
 	// patience multiplies the default T_fail and the round trip.
 	patience time.Duration
-	seed     uint64
+	// work is how long each event takes on every member. It makes some heartbeats late.
+	work time.Duration
+	seed uint64
 }
 
 // run checks that all members of the small side stop being ready before the first verdict, which must come in time.
@@ -40,6 +42,9 @@ func (s slowSplit) run(t *testing.T) {
 	c.Nodes, c.Judges, c.Seed, c.Quorum = s.size, harness.NodesAlone, s.seed, s.size/2+1
 	c.Timing.Fail *= s.patience
 	limit := s.patience * guarantee(s.size)
+	if s.work > 0 {
+		limit *= 2 // the guarantee needs enough CPU
+	}
 	w, r := simtest.World(t, c), rand.New(rand.NewPCG(s.seed, 0))
 	w.SetHandshakes(s.tls)
 	all := slices.Clone(w.Nodes())
@@ -71,6 +76,9 @@ func (s slowSplit) run(t *testing.T) {
 		}, 3*limit) {
 			t.Fatalf("%+v: not all members are ready after the first split", s)
 		}
+	}
+	for _, name := range all {
+		w.SetWork(name, s.work)
 	}
 	setRoundTrip(s.roundTrip)
 	if w.Run(s.before); s.recovers {
@@ -112,6 +120,17 @@ func TestTheSmallSideStopsFirstAlsoIfAnswersAreSlow(t *testing.T) {
 	needs.NoRaceDetector(t)
 	for seed := range needs.BySize[uint64](40, 60) {
 		drawSlowSplit(seed, needs.BySize(24, 48)).run(t)
+	}
+}
+
+func TestTheSmallSideStopsFirstAlsoOnBusyMachines(t *testing.T) {
+	needs.Seconds(t)
+	needs.NoRaceDetector(t)
+	for seed := range needs.BySize[uint64](40, 200) {
+		s := drawSlowSplit(seed, 16)
+		// The work is part of a round trip, which must stay within the guarantee.
+		s.work, s.roundTrip = 27*time.Millisecond*s.patience, min(s.roundTrip, 300*time.Millisecond)
+		s.run(t)
 	}
 }
 

@@ -18,10 +18,10 @@ import (
 func (n *Voter) slowestAnswer() time.Duration { return n.timing.Fail * 3 / 4 }
 
 // lag returns the estimate. The small side of a quorum must notice a partition in time, also on a network that has become
-// slower. So with a quorum, and without an overload, the lag adds at most [catalog.AnswerWait] to an answerWindow.
+// slower. So with a quorum, unless the peers are busy, the lag adds at most [catalog.AnswerWait] to an answerWindow.
 func (n *Voter) lag() time.Duration {
 	lag, _ := n.gossiper.Lag()
-	if n.quiet != nil && n.quiet.hasQuorum && !n.overloaded() {
+	if n.quiet != nil && n.quiet.hasQuorum && !n.peersAreBusy() {
 		return min(lag, catalog.AnswerWait(n.timing)/4)
 	}
 	return lag
@@ -45,7 +45,7 @@ func (n *Voter) noteAnswerTime(c call) {
 	trips, known := n.roundTrips[c.To]
 	took := n.clock - c.At
 	slower := known && took > n.answerTime(c.To)+n.timing.Heartbeat
-	if !c.unreached && !c.isSearch && (took > n.slowestAnswer() || slower && n.overloaded()) {
+	if !c.unreached && !c.isSearch && (took > n.slowestAnswer() || slower && n.peersAreBusy()) {
 		n.overloadedUntil = n.clock + n.stall
 	}
 	if !c.unreached {
@@ -83,10 +83,22 @@ func (n *Voter) lateAfter(peer gossip.Address) time.Duration {
 	return max(catalog.AnswerWait(n.timing), n.answerWindow(peer))
 }
 
-// overloaded reports whether an answer has taken longer than slowestAnswer. Silent members are
-// then likely to be busy too, so the node makes only a few calls at a time. The overload lasts until no answer has been
-// a heartbeat slower than usual for Stall, because each burst of calls would prolong it.
-func (n *Voter) overloaded() bool { return n.clock < n.overloadedUntil }
+// overloaded reports whether silent members are likely to be only busy. The node then makes only a few calls at a time.
+func (n *Voter) overloaded() bool { return n.peersAreBusy() || n.starved }
+
+// peersAreBusy reports whether an answer has taken longer than slowestAnswer. That lasts until no answer has been a
+// heartbeat slower than usual for Stall, because each burst of calls would prolong it.
+func (n *Voter) peersAreBusy() bool { return n.clock < n.overloadedUntil }
+
+// noteStarvation decides at a heartbeat whether the node lacks CPU, because one of its own heartbeats was late within Stall.
+// That shows sooner than a slow answer, and a slow network cannot cause it. Two members that accept no connections overrule
+// it: they are not merely busy, and a partition must be noticed in time.
+func (n *Voter) noteStarvation() {
+	if n.BeatDelay() > n.timing.Heartbeat/10 {
+		n.lateBeatUntil = n.clock + n.stall
+	}
+	n.starved = n.clock < n.lateBeatUntil && n.state.CountUnconnected() < 2
+}
 
 // behind reports whether the node has a backlog, or is building one up because answers take longer than a round.
 func (n *Voter) behind() bool { return n.backlogged() || n.lag() > n.timing.Gossip && n.congested() }

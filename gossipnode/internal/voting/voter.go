@@ -50,6 +50,9 @@ type Voter struct {
 	backlogUntil time.Duration
 	// overloadedUntil is the time until which the node assumes that its peers are busy. See overloaded.
 	overloadedUntil time.Duration
+	// lateBeatUntil is the time until which a late heartbeat counts, and starved what follows from it. See noteStarvation.
+	lateBeatUntil time.Duration
+	starved       bool
 	// shortUntil is the time until which the node assumes that its machine lacks descriptors. See noteShortage.
 	shortUntil time.Duration
 	// roundAt is when the node last began a round that it has not skipped.
@@ -184,6 +187,7 @@ func (n *Voter) Due() time.Duration {
 // as unanswered, because it may take long to fail. It may also trigger a TCP probe.
 func (n *Voter) noteBeat() {
 	n.decide(agreement.Beat{Generation: n.own().Generation, Heartbeat: n.own().Heartbeat, Slowness: n.slowness})
+	n.noteStarvation()
 	n.tendEndpoints()
 	var knocks []call
 	for _, c := range n.sortedCalls(func(c call) bool { return c.knockFor == 0 }) {
