@@ -42,6 +42,8 @@ type falseFailureChecker struct {
 	nodes map[string]*allowance
 	// ofAdded is the allowance with which a node from "add" begins.
 	ofAdded allowance
+	// startUntil ends the time in which the cluster's start excuses a verdict.
+	startUntil time.Time
 	// judged is the number of the history's mistakes that the checker has judged.
 	judged int
 	// accused has the nodes with a false failure that nothing excuses, and unexcused counts those verdicts.
@@ -128,7 +130,8 @@ func (c *falseFailureChecker) afterAction(now time.Time, verb timeline.Verb) {
 	for _, node := range c.timeline.State().Nodes {
 		switch a := c.of(node); {
 		case verb == timeline.Start && c.setup.spec.Alone(): // a peer's timeout may have begun before the node's start
-			a.onUntil = now.Add(2 * timing.Heartbeat)
+			c.startUntil = now.Add(2 * timing.Heartbeat)
+			a.onUntil = c.startUntil
 		case !c.timeline.Up(node):
 			a.cutOff = a.cutOff || c.timeline.State().Side(node) != 0
 		case !a.awaySince.IsZero():
@@ -150,12 +153,29 @@ func (c *falseFailureChecker) judgeNew() {
 	}
 }
 
+// conclude judges the last verdicts. The start excuses a verdict, but no run passes before that one is withdrawn.
+func (c *falseFailureChecker) conclude() {
+	c.judgeNew()
+	for _, m := range c.recorder.MistakesAfter(0) {
+		node, judge := c.names.nameOf(m.Node), c.names.nameOf(m.Judge)
+		if m.Ended == history.None && c.log.began.Add(m.Began).Before(c.startUntil) && !c.allows(node, judge) {
+			c.findings.doubt("%s is running, but %s declared it failed at the start, and has not withdrawn that", node, judge)
+			return
+		}
+	}
+}
+
+// allows reports whether the script allows a false verdict of judge on node.
+func (c *falseFailureChecker) allows(node, judge string) bool {
+	return c.of(node).dead || c.of(node).faulty || c.of(judge).faulty
+}
+
 func (c *falseFailureChecker) judge(m history.Mistake) {
 	node, judge, at := c.names.nameOf(m.Node), c.names.nameOf(m.Judge), c.log.began.Add(m.Began)
 	on, by := c.of(node), c.of(judge)
 	var why Excuse
 	switch {
-	case on.dead || on.faulty || by.faulty:
+	case c.allows(node, judge):
 		return
 	case at.Before(on.onUntil), !on.awaySince.IsZero() && !at.Before(on.awaySince): // it is still starting
 		why = WasDown

@@ -1,12 +1,15 @@
 package scenario
 
 import (
+	"context"
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
 	"time"
 
 	"gossiprpc/harness"
+	"gossiprpc/harness/sim"
 	"gossiprpc/monitor/testcase"
 )
 
@@ -112,6 +115,39 @@ func TestWrongFiguresAfterAStandstillAreUnknown(t *testing.T) {
 			out := runScript(t, b, begin+"kill node8\nmenu 1\nawait results\nexpect figures\n")
 			if out.Verdict != want || !strings.Contains(out.Reasons[0], figure) {
 				t.Errorf("wrong %s after a standstill of %v: %s %q, want %s", figure, still, out.Verdict, out.Reasons, want)
+			}
+		}
+	}
+}
+
+// brokenStart is the simulator, with a start that cuts some nodes off. Their timeouts end just after the start. The script knows
+// nothing of that.
+type brokenStart struct {
+	sim.Backend
+	cut []string
+}
+
+func (b brokenStart) Start(ctx context.Context, spec harness.ClusterSpec) (harness.Cluster, error) {
+	c, err := b.Backend.Start(ctx, spec)
+	if err != nil {
+		return nil, err
+	}
+	return c, errors.Join(c.Wait(ctx, time.Minute), c.Partition(ctx, b.cut), c.Wait(ctx, spec.Timing.Fail-spec.Timing.Heartbeat))
+}
+
+func TestNoRunPassesWhileAVerdictFromItsStartStands(t *testing.T) {
+	for _, cut := range [][]string{{"node2"}, {"node1", "node3"}} {
+		for lines, want := range map[string]harness.Verdict{
+			"sleep 1m": harness.Unknown,
+			"sleep 1m\nkill node5\nallow alive node5": harness.Unknown,
+			"sleep 1m\nheal\nsleep 1m":                harness.Pass,
+			"allow dead others\nsleep 1m":             harness.Pass,
+		} {
+			o := DefaultOptions()
+			o.Backend, o.Runs, o.Unrecorded, o.Alone = brokenStart{cut: cut}, t.TempDir(), true, true
+			script := "cluster 5 all-to-all monitor=off\n" + lines + "\nkill node4\nawait dead node4\n"
+			if out, err := Run(t.Context(), o, "mine.txt", []byte(script)); err != nil || out.Verdict != want {
+				t.Errorf("%v cut off, %q: %s %q, %v; want %s", cut, lines, out.Verdict, out.Reasons, err, want)
 			}
 		}
 	}
