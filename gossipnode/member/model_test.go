@@ -57,6 +57,19 @@ func TestTheLastMemberIsReady(t *testing.T) {
 	}
 }
 
+// Calls to a machine without power wait until it is back. Their gossip is then seconds old, and lists the dead as alive.
+func TestAMemberWhoseMachineReturnsDoesNotBelieveOldGossip(t *testing.T) {
+	needs.Seconds(t)
+	for who := range needs.BySize(8, 40) {
+		p := plan{Members: 9, Seeds: []int{service}, Links: "a third", RoundTrip: 185, Steps: []step{
+			{"lose power", 7 + who/2, 4, 900}, {"start again", who, 9, 12000},
+		}}
+		if problems := p.run(t); len(problems) > 0 {
+			t.Errorf("%+v:\n%s", p, strings.Join(problems, "\n"))
+		}
+	}
+}
+
 // An attempt to connect that began during an outage holds up the calls to that peer, until TCP repeats it.
 func TestReadyAfterDroppedConnections(t *testing.T) {
 	needs.Seconds(t)

@@ -49,6 +49,9 @@ const maxCallBacks = 64
 func (n *Quiet) screen(from gossip.Address, m gossip.Message) {
 	n.incoming.calledAt = n.clock
 	n.noteStranger(from)
+	if n.isForEarlierProcess(m) {
+		m = aged(m, n.clock+n.timing.Fail)
+	}
 	switch g, ok := m.(gossip.Gossip); {
 	case IsCallBack(m): // it needs only its answer
 	case ok && isReferral(g) && !n.Leaving() && n.watches(from):
@@ -60,6 +63,16 @@ func (n *Quiet) screen(from gossip.Address, m gossip.Message) {
 		n.followHint(m)
 		n.callBack(from, m)
 	}
+}
+
+// isForEarlierProcess reports whether a message lists an earlier process of the node. Its call may then have waited for
+// seconds, until the machine was back, so its ages do not prove that anybody else still runs.
+func (n *Quiet) isForEarlierProcess(m gossip.Message) bool {
+	if n.clock >= n.longestCall() {
+		return false
+	}
+	listed, ok := gossip.DigestIn(m).Get(n.self)
+	return ok && listed.Generation < n.own().Generation
 }
 
 // reachable reports whether a message needs no call back. A farewell needs none, because its sender refuses all calls.

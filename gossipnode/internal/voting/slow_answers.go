@@ -194,5 +194,7 @@ func (n *Quiet) CallTimeout(peer gossip.Address) time.Duration {
 	if n.state.Unreachable(peer) {
 		return n.timing.Fail
 	}
-	return max(2*n.timing.Fail, n.stall)
+	return n.longestCall()
 }
+
+func (n *Quiet) longestCall() time.Duration { return max(2*n.timing.Fail, n.stall) }
