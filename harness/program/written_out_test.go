@@ -216,6 +216,10 @@ func compareDrawnSweep(t *testing.T, seed uint64) bool {
 			written.writeIn(name, value, list, options)
 		}
 		if written["protocol"] == "swim" { // the sweep takes these for its other protocols
+			// A script that builds on its gossip interval keeps it, also if an axis replaces that use.
+			if row["fail"] != "" && strings.Contains(own["fail"], "gossip") {
+				written["fail"] += "+0*gossip"
+			}
 			if written["align"] = ""; written["fail"] != "2s" && !strings.Contains(written["fail"], "gossip") {
 				written["gossip"] = ""
 			}
