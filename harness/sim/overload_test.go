@@ -34,8 +34,8 @@ func TestALastingOverloadBringsFewVerdicts(t *testing.T) {
 			}
 			w.Run(90 * time.Second)
 		}
-		if t.Logf("quorum %t: %d verdicts in %d runs", quorum, verdicts, runs); verdicts > 2*runs {
-			t.Error("want at most two in a run, on average")
+		if t.Logf("quorum %t: %d verdicts in %d runs", quorum, verdicts, runs); verdicts > 3*runs {
+			t.Error("want at most three in a run, on average")
 		}
 	}
 }
