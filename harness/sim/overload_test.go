@@ -15,7 +15,16 @@ import (
 	"gossiprpc/internal/needs"
 )
 
-// Most members need longer for each event than a heartbeat lasts, so their answers are many seconds apart. Nobody must
+func libraryConfig(t *testing.T, size int, seed uint64, quorum bool) sim.Config {
+	t.Helper()
+	c := simtest.Config(t, "library")
+	if c.Nodes, c.Judges, c.Seed = size, harness.NodesAlone, seed; quorum {
+		c.Quorum = size/2 + 1
+	}
+	return c
+}
+
+// Most members need longer for each event than a heartbeat lasts, so their answers are many seconds apart. No member may
 // use these gaps for bursts of calls. A few verdicts remain, about members that do not answer within Stall.
 func TestALastingOverloadBringsFewVerdicts(t *testing.T) {
 	needs.Seconds(t)
@@ -24,10 +33,7 @@ func TestALastingOverloadBringsFewVerdicts(t *testing.T) {
 		runs, verdicts := needs.BySize(12, 100), 0
 		for seed := range uint64(runs) {
 			r := rand.New(rand.NewPCG(seed, 10))
-			c := simtest.Config(t, "library")
-			if c.Nodes, c.Judges, c.Seed = 5+r.IntN(6), harness.NodesAlone, seed; quorum {
-				c.Quorum = c.Nodes/2 + 1
-			}
+			c := libraryConfig(t, 5+r.IntN(6), seed, quorum)
 			w, work := atRest(t, c, func(string, string) { verdicts++ }), time.Duration(450+r.IntN(500))*time.Millisecond
 			for _, busy := range r.Perm(c.Nodes)[:c.Nodes/2+1] {
 				w.SetWork(w.Nodes()[busy], work)
@@ -46,10 +52,7 @@ func TestALossAmongBusyMembersBringsNoFalseVerdict(t *testing.T) {
 	needs.NoRaceDetector(t)
 	for seed := range needs.BySize[uint64](24, 100) {
 		r := rand.New(rand.NewPCG(seed, 11))
-		c := simtest.Config(t, "library")
-		if c.Nodes, c.Judges, c.Seed = 12+r.IntN(21), harness.NodesAlone, seed; seed%2 == 0 {
-			c.Quorum = c.Nodes/2 + 1
-		}
+		c := libraryConfig(t, 12+r.IntN(21), seed, seed%2 == 0)
 		lost, missing := map[string]bool{}, 0
 		w := atRest(t, c, func(judge, of string) {
 			if missing--; !lost[of] {
@@ -87,10 +90,7 @@ func TestMembersWithLateHeartbeatsMakeNoBurstsOfCalls(t *testing.T) {
 	needs.NoRaceDetector(t)
 	for seed := range needs.BySize[uint64](8, 40) {
 		r := rand.New(rand.NewPCG(seed, 12))
-		c := simtest.Config(t, "library")
-		if c.Nodes, c.Judges, c.Seed = 25+r.IntN(16), harness.NodesAlone, seed; seed%4 < 2 {
-			c.Quorum = c.Nodes/2 + 1
-		}
+		c := libraryConfig(t, 25+r.IntN(16), seed, seed%4 < 2)
 		w, lost := atRest(t, c, func(string, string) {}), c.Nodes/3
 		all := slices.Clone(w.Nodes())
 		r.Shuffle(len(all), func(i, k int) { all[i], all[k] = all[k], all[i] })

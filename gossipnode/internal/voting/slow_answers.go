@@ -86,13 +86,13 @@ func (n *Voter) lateAfter(peer gossip.Address) time.Duration {
 // overloaded reports whether silent members are likely to be only busy. The node then makes only a few calls at a time.
 func (n *Voter) overloaded() bool { return n.peersAreBusy() || n.starved }
 
-// peersAreBusy reports whether an answer has taken longer than slowestAnswer. That lasts until no answer has been a
-// heartbeat slower than usual for Stall, because each burst of calls would prolong it.
+// peersAreBusy reports whether an answer has taken longer than slowestAnswer. They count as busy until no answer
+// has been a heartbeat slower than usual for Stall, because each burst of calls would prolong it.
 func (n *Voter) peersAreBusy() bool { return n.clock < n.overloadedUntil }
 
 // noteStarvation decides at a heartbeat whether the node lacks CPU, because one of its own heartbeats was late within Stall.
-// That shows sooner than a slow answer, and a slow network cannot cause it. Two members that accept no connections overrule
-// it: they are not merely busy, and a partition must be noticed in time.
+// A late heartbeat shows an overload sooner than a slow answer does, and a slow network cannot cause one. The node does not
+// count as starved while two members accept no connections, because it must notice a partition in time.
 func (n *Voter) noteStarvation() {
 	if n.BeatDelay() > n.timing.Heartbeat/10 {
 		n.lateBeatUntil = n.clock + n.stall
